@@ -34,6 +34,42 @@ describe('notices in the reports of backups', () => {
     assert.deepEqual(read.at(-1)?.notices, [vanished])
   })
 
+  it('hides a history from version 0.8.0, which takes any row that begins with a text for a current repository', () => {
+    const history: BackupReport = { ...upload, kind: 'history', oldestAt: 3, notices: [slow] }
+    const meta = backupMeta([history, upload])
+    assert.deepEqual(meta, {
+      'backups-1': `${releasedRow},[["history","shop","db","","host2","",1,60000,5,2,null,3]],["slow","the pause is long",[1]]`,
+    })
+    assert.deepEqual(readBackupReports(meta), [upload, history])
+  })
+
+  it('has room for ten projects with three services, a further target, a history and long notices', () => {
+    const at = Date.UTC(2030, 0)
+    const reports = Array.from({ length: 30 }, (_, number): BackupReport[] => {
+      const project = `a-long-project-name-${number % 10}`
+      const sent = {
+        ...upload,
+        project,
+        service: `database-${number}`,
+        epoch: at / 1000,
+        at,
+        since: at,
+        lossWindow: at,
+      }
+      const target = 's3:s3.eu-central-1.amazonaws.com/the-backups-of-the-company'
+      const notices: BackupNotice[] = [{ kind: 'stranded', text: project.padEnd(400, '.') }]
+      return [
+        sent,
+        { ...sent, target },
+        { ...sent, kind: 'verification', target, oldestAt: at },
+        { ...sent, kind: 'history', oldestAt: at, notices },
+      ]
+    }).flat()
+    const read = readBackupReports(backupMeta(reports))
+    assert.equal(read.length, reports.length)
+    assert.equal(read.filter(({ notices }) => notices).length, 30)
+  })
+
   it('skips invalid and unknown notices', () => {
     const text = `${releasedRow},["slow",7,[0]],["slow","x",0],["later","x",[0]],["slow","x",[9]]`
     assert.deepEqual(readBackupReports({ 'backups-1': text }), [upload])

@@ -82,14 +82,15 @@ const noticeKinds: readonly unknown[] = [
   'slow',
   'omitted',
 ] satisfies BackupNotice['kind'][]
+const ranks: Record<BackupReport['kind'], number> = { upload: 1, history: 2, verification: 3 }
 const prefix = 'backups'
 const failureLengthMax = 400
 const noticeLengthMax = 600
 const latenessMin: Millis = 600_000
 
-/** If not everything fits, notices are left out first, then successful verifications, and failures last. */
+/** If not everything fits, notices are left out first, then successful verifications, then histories, and failures last. */
 export function backupMeta(reports: readonly BackupReport[]): Meta {
-  const rank = ({ failure, kind }: BackupReport): number => (failure ? 0 : kind === 'upload' ? 1 : 2)
+  const rank = ({ failure, kind }: BackupReport): number => (failure ? 0 : ranks[kind])
   const sorted = reports
     .toSorted((one, other) => rank(one) - rank(other))
     .map((report) => ({ ...report, failure: report.failure.slice(0, failureLengthMax) }))
@@ -101,9 +102,11 @@ export function backupMeta(reports: readonly BackupReport[]): Meta {
   return textAsMeta(prefix, rows.join())
 }
 
+/** Version 0.8.0 would take a history for a current repository and raise false alerts. It skips a row that is inside a further list. */
 function rowOf(report: BackupReport): unknown[] {
-  const row = [...fields, ...optionalFields].map((field) => report[field])
-  return row.slice(0, row.findLastIndex((value) => value !== undefined) + 1)
+  const values = [...fields, ...optionalFields].map((field) => report[field])
+  const row = values.slice(0, values.findLastIndex((value) => value !== undefined) + 1)
+  return report.kind === 'history' ? [row] : row
 }
 
 /** Stores each text once, because the reports for all targets repeat it. */
@@ -127,6 +130,7 @@ export function readBackupReports(meta: Meta | null | undefined): BackupReport[]
     const rows = parseJsonText(`[${textInMeta(prefix, meta)}]`) as unknown[][]
     const allNotices = rows.filter(isNoticeRow)
     return rows
+      .map((row) => (Array.isArray(row?.[0]) ? row[0] : row))
       .flatMap((row, position) => {
         if (!fields.every((field, at) => typeof row?.[at] === fieldTypes[field])) return []
         const report = Object.fromEntries(fields.map((field, at) => [field, row[at]])) as unknown as BackupReport
@@ -145,12 +149,12 @@ export function readBackupReports(meta: Meta | null | undefined): BackupReport[]
   }
 }
 
-/** Leaves out the uploads of a host from which the data has been moved or restored. */
+/** Leaves out the uploads of a host from which the data has been moved or restored. A history of any epoch is current. */
 export function currentReports<T extends BackupReport>(all: readonly T[]): T[] {
   const groups = Map.groupBy(all, ({ kind, project, service, dataHost }) => [kind, project, service, dataHost].join())
   return [...groups.values()].flatMap((group) => {
     const newest = Math.max(...group.map(({ epoch }) => epoch))
-    return group.filter(({ epoch }) => epoch === newest)
+    return group.filter(({ kind, epoch }) => kind === 'history' || epoch === newest)
   })
 }
 

@@ -77,10 +77,12 @@ export interface ProjectBackupShape {
     At: string
     /** When the repository was last read and found intact. */
     VerifiedAt: string
+    /** The time of the oldest backup. Missing until the first verification, and for a host of version 0.8.0. */
+    OldestAt?: string
     /** Why the last backup or verification failed; '' if both succeeded. */
     Failure: string
   }[]
-  /** Omitted data, slow backups, future dates and vanished repositories, without the last full stop. Missing if there are none. */
+  /** Such as omitted data, slow backups and a lack of room, without the last full stop. Missing if there are none. */
   Notices?: string[]
 }
 

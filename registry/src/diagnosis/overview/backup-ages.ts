@@ -1,5 +1,5 @@
 /** The newest backup of each service with data, and whether that backup is current and within reach. */
-import { newestBackupTime, overdueAt } from '../../api/backup-reports.ts'
+import { ageText, newestBackupTime, overdueAt } from '../../api/backup-reports.ts'
 import { type Answer, type ServiceBackupShape, worstFirst } from '../../api/overview.ts'
 import { shownText } from '../../api/secrets.ts'
 import { rfc3339Time } from '../../formats/go-time.ts'
@@ -8,8 +8,9 @@ import type { Millis } from '../../model.ts'
 import type { ClusterState } from '../cluster-state.ts'
 import { plainText } from '../plain-text.ts'
 import { backupCoverage, hasUploads, lacksReport } from '../projects/backup-coverage.ts'
+import { backupNotices, damagedHistories, exposedHistories, oldestSafeTime } from '../projects/backup-reach.ts'
 import type { ProjectService } from '../projects/project-state.ts'
-import { areOnlyLocal, type HostBackup, hasFutureDate, noticeTexts } from '../projects/service-backups.ts'
+import { areOnlyLocal, type HostBackup, hasFutureDate, noticeTexts, refusalsIn } from '../projects/service-backups.ts'
 
 /** @param isRestricted the reader may not see all reports */
 export function backupAges(state: ClusterState, isRestricted: boolean, now: Millis): ServiceBackupShape[] {
@@ -19,7 +20,7 @@ export function backupAges(state: ClusterState, isRestricted: boolean, now: Mill
       const [oldest] = parts
       // A basic report has no mounts.
       const mayHaveData = oldest !== undefined || service.containers.some(({ isBasic }) => isBasic)
-      if (!mayHaveData || (service.isJob && noticeTexts(service.backups).length === 0)) return []
+      if (!mayHaveData || (service.isJob && backupNotices(service).length === 0)) return []
       const at = newestBackupTime(oldest ?? [])
       const missing = services.some(hasUploads) ? ` of ${plainText(listed(uncovered))}` : ''
       const advice = lacksReport(service) ? '' : '; if none is set up, add the label "rollcall.backup: 1h"'
@@ -31,7 +32,7 @@ export function backupAges(state: ClusterState, isRestricted: boolean, now: Mill
       const health: Answer =
         isRestricted || oldest === undefined || (!state.hasLeader && oldest.length > 0)
           ? { Status: 'unknown', Text: 'current state unknown' }
-          : withNotices(worstFirst(answers)[0] as Answer, service.backups)
+          : withNotices(worstFirst(answers)[0] as Answer, service)
       return { Project: service.project, Service: service.qualifiedName, At: at > 0 ? rfc3339Time(at) : '', ...health }
     }),
   )
@@ -39,9 +40,10 @@ export function backupAges(state: ClusterState, isRestricted: boolean, now: Mill
 
 const warning = (Text: string): Answer => ({ Status: 'warning', Text })
 
-function withNotices({ Status, Text }: Answer, reports: readonly HostBackup[]): Answer {
-  const texts = noticeTexts(reports)
-  const isCritical = Status === 'critical' || noticeTexts(reports, 'vanished').length > 0
+function withNotices({ Status, Text }: Answer, service: ProjectService): Answer {
+  const texts = backupNotices(service)
+  const isDamaged = damagedHistories(service).length > 0
+  const isCritical = Status === 'critical' || isDamaged || noticeTexts(service.backups, 'vanished').length > 0
   return { Status: isCritical ? 'critical' : texts.length > 0 ? 'warning' : Status, Text: [Text, ...texts].join('. ') }
 }
 
@@ -50,6 +52,8 @@ const targetsOf = (reports: readonly HostBackup[]): string =>
 
 function healthOf(service: ProjectService, reports: readonly HostBackup[], state: ClusterState, now: Millis): Answer {
   const uploads = reports.filter(({ kind }) => kind === 'upload')
+  const refusals = refusalsIn(reports)
+  if (refusals.length > 0) return { Status: 'critical', Text: `no room on ${targetsOf(refusals)}` }
   const fault =
     reports.find(({ failure }) => failure !== '') ?? reports.find((each) => !each.isInherited && now > overdueAt(each))
   if (fault !== undefined) {
@@ -64,8 +68,25 @@ function healthOf(service: ProjectService, reports: readonly HostBackup[], state
   if (!service.ownership?.isStarting && areOnlyLocal(uploads, service.containers))
     return warning('only on the host that has the data')
   const made = uploads.filter(({ at }) => at > 0)
-  if (made.every((each) => now > overdueAt({ ...each, since: 0 }))) return warning('waiting for a new backup')
+  // A further target can have a longer interval than the service.
+  const interval = Math.min(...uploads.map((each) => each.interval))
+  if (made.every((each) => now > overdueAt({ ...each, interval, since: 0 }))) return warning('waiting for a new backup')
   const away = made.filter(({ target }) => state.hosts.some(({ node, isSilent }) => isSilent && node.name === target))
   if (away.length > 0) return warning(`unreachable on ${targetsOf(away)}`)
-  return { Status: 'passing', Text: `stored on ${targetsOf(made)}` }
+  return { Status: 'passing', Text: `stored on ${targetsOf(made)}${reachText(service, reports, now)}` }
+}
+
+/** Continues the text of a current backup. */
+function reachText(service: ProjectService, reports: readonly HostBackup[], now: Millis): string {
+  // The warning has the reach.
+  if (exposedHistories(service).length > 0) return ''
+  const oldestAt = oldestSafeTime(service, reports)
+  const { away = [], present = [] } = Object.groupBy(service.histories, ({ isSilent }) =>
+    isSilent ? 'away' : 'present',
+  )
+  return [
+    oldestAt === undefined ? '' : `, reaching back ${ageText(now - oldestAt)}`,
+    present.length > 0 ? `, with earlier backups on ${targetsOf(present)}` : '',
+    away.length > 0 ? `; earlier backups on ${targetsOf(away)} are unreachable` : '',
+  ].join('')
 }

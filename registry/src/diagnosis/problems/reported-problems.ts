@@ -10,6 +10,7 @@ import { hostAddress, serviceAddress } from '../links.ts'
 import type { OwnFacts } from '../own-facts.ts'
 import { plainText, plainTitle } from '../plain-text.ts'
 import { projectServices } from '../projects/project-state.ts'
+import { refusalsIn } from '../projects/service-backups.ts'
 import { isKeptOut, withPoolProblems, withRefusalReason } from './pool-problems.ts'
 import type { Problem } from './problem.ts'
 import { clusterProblems, ownProblems } from './problems.ts'
@@ -118,14 +119,21 @@ function coveredIn({ hosts, services, projects, servers, hasLeader }: ClusterSta
   const undecided = projectServices(projects).filter(
     ({ fault, containers }) => fault !== undefined || containers.some(({ condition }) => condition === 'unknown'),
   )
+  // The problem of a full receiver replaces the failed uploads of the project.
+  const refusedIds = projectServices(projects).flatMap((service) =>
+    refusalsIn(service.backups).length > 0 ? `upload-${faultId({ ...service, name: '' })}` : [],
+  )
   return (id) => {
     // Without a leader, changes do not reach the catalog.
     if (!hasLeader) return true
     if (id === 'spare') return servers.voters > 1 && servers.spare <= 0
     const [, kind = '', subject = ''] = /^([\w-]+)\/(.*)$/s.exec(id) ?? []
     if (kind === 'project') return undecided.some((each) => faultId(each) === id)
-    if (/^(upload|verification|vanished)-project$|^service-backups$/.test(kind || id))
-      return projectServices(projects).some(({ backups }) => backups.some(({ isSilent }) => isSilent))
+    if (kind === 'upload-project' && refusedIds.some((each) => id.startsWith(each))) return true
+    if (/^(upload|verification|history|vanished|full|stranded)-project$|^service-backups$/.test(kind || id))
+      return projectServices(projects).some(({ backups, histories }) =>
+        [...backups, ...histories].some(({ isSilent }) => isSilent),
+      )
     if (kind === 'dead') return dead.has(subject)
     // The notices of a silent host are not shown.
     if (kind === 'crashed') return silent.size > 0 && !known.has(subject)

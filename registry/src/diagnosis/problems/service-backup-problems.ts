@@ -9,11 +9,20 @@ import type { ClusterState } from '../cluster-state.ts'
 import { address, projectAddress } from '../links.ts'
 import { phrase, time } from '../phrase.ts'
 import { lacksReport } from '../projects/backup-coverage.ts'
+import { damagedHistories } from '../projects/backup-reach.ts'
 import { isServing } from '../projects/container-conditions.ts'
 import { unitOperands, withMergedUnits } from '../projects/failover-units.ts'
 import { type ProjectService, projectServices } from '../projects/project-state.ts'
-import { areOnlyLocal, type HostBackup, hasFutureDate, noticeTexts, writtenData } from '../projects/service-backups.ts'
+import {
+  areOnlyLocal,
+  type HostBackup,
+  hasFutureDate,
+  noticeTexts,
+  refusalsIn,
+  writtenData,
+} from '../projects/service-backups.ts'
 import { isPassingOn } from '../sites.ts'
+import { fullReceivers, strandedHistories } from './backup-storage-problems.ts'
 import { collapseAbove, type Problem } from './problem.ts'
 import { faultId } from './project-problems.ts'
 
@@ -26,16 +35,28 @@ export function serviceBackupProblems({ hosts, projects, hasLeader }: ClusterSta
   // Without a leader, no report reaches the catalog. A silent host is a problem already.
   const isFaulty = (report: HostBackup): boolean =>
     !report.isSilent && !report.isInherited && (report.failure !== '' || (hasLeader && isOverdue(report)))
-  const problems = withMergedUnits(projectServices(projects)).flatMap((service) =>
-    [...Map.groupBy(service.backups.filter(isFaulty), ({ kind }) => kind).values()]
+  const services = projectServices(projects)
+  const refusals = refusalsIn(services.flatMap(({ backups }) => backups))
+  // The problem of the receiver names the cause.
+  const isRefused = ({ kind, project, target }: HostBackup): boolean =>
+    kind === 'upload' && refusals.some((each) => each.project === project && each.host === target)
+  const problems = withMergedUnits(services).flatMap((service) => {
+    const faulty = [
+      ...service.backups.filter((report) => isFaulty(report) && !isRefused(report)),
+      ...damagedHistories(service),
+    ]
+    return [...Map.groupBy(faulty, ({ kind }) => kind).values()]
       .map((reports) => problemOf(service, reports, now))
-      .concat(vanishedBackups(service), lapsedBackups(service, now)),
-  )
+      .concat(vanishedBackups(service), lapsedBackups(service, now), strandedHistories(service, now))
+  })
   return collapseAbove(
-    problems,
+    // The detail of a collapsed problem is that of its first part.
+    [...projects.flatMap(fullReceivers), ...problems].sort(
+      (one, other) => Number(other.tone === 'bad') - Number(one.tone === 'bad'),
+    ),
     (each) => each,
     (all) => ({
-      ...{ id: 'service-backups', topic: 'services', tone: 'bad' },
+      ...{ id: 'service-backups', topic: 'services', tone: all[0]?.tone ?? 'bad' },
       title: `${count(all.length, 'backup')} need attention`,
       detail: phrase`${listed([...new Set(all.map(({ project = '', service = project }) => service))])}. ${all[0]?.detail}`,
       next: { address: address('projects'), label: 'View projects', command: 'registry projects' },
@@ -65,7 +86,7 @@ function problemOf(service: ProjectService, reports: readonly HostBackup[], now:
     id: `${kind}-${faultId(service)}`,
     ...{ topic: 'services', tone: 'bad', project, ...(name && { service: qualifiedName }) },
     lostHost: reports.every((each) => each.target === target) ? target : undefined,
-    title: `The backup of ${qualifiedName} ${fault}`,
+    title: `The ${kind === 'history' ? 'earlier backups' : 'backup'} of ${qualifiedName} ${fault}`,
     detail: [
       cause,
       hasFutureDate({ at, since: 0 }, now)

@@ -25,6 +25,7 @@ export function withMergedUnits(services: readonly ProjectService[]): ProjectSer
       ...{ ...first, name: '', qualifiedName: first.project, isJob: false },
       containers: members.flatMap(({ containers }) => containers),
       backups: members.flatMap(({ backups }) => backups),
+      histories: members.flatMap(({ histories }) => histories),
     }
   })
 }

@@ -15,6 +15,7 @@ import { containerReportsFormat } from '../../store/container-reports.ts'
 import { plainText, plainTitle } from '../plain-text.ts'
 import type { Problem } from '../problems/problem.ts'
 import { backupCoverage } from './backup-coverage.ts'
+import { backupNotices } from './backup-reach.ts'
 import {
   type ContainerState,
   conditionText,
@@ -26,7 +27,7 @@ import {
 } from './container-conditions.ts'
 import { mirrorAge } from './mirror-loss.ts'
 import { type ProjectService, type ProjectState, runsOn } from './project-state.ts'
-import { type HostBackup, noticeTexts } from './service-backups.ts'
+import type { HostBackup } from './service-backups.ts'
 import { splitData } from './service-faults.ts'
 
 /** @param problems the project's problems, the worst first. Failed lookups and health checks of the catalog do not show in its containers */
@@ -82,7 +83,7 @@ function serviceShape(service: ProjectService, all: readonly ProjectService[]): 
     Ready: containers.filter(isReady).length,
     DependsOn: dependencies,
     Containers: [...shapes, ...oneOffs.map((each) => containerShape(each, service))],
-    ...(backups && { Backup: backupShape(backups, noticeTexts(service.backups)) }),
+    ...(backups && { Backup: backupShape(backups, backupNotices(service)) }),
     ...(ownership && {
       Failover: {
         Exclusive: ownership.isExclusive,
@@ -102,6 +103,7 @@ function backupShape(reports: readonly HostBackup[], Notices: string[]): Project
     const check = verification.find((each) => each.target === target && each.dataHost === dataHost)
     return {
       ...{ Name: plainText(target), DataHost: dataHost, At: timeText(at), VerifiedAt: timeText(check?.at) },
+      ...(check?.oldestAt && { OldestAt: timeText(check.oldestAt) }),
       Failure: plainText(failure || (check?.failure ?? '')),
     }
   })

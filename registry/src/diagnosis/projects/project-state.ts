@@ -42,7 +42,10 @@ export interface ProjectService {
   dependencies: string[]
   /** The containers of other services that need this service now. */
   dependents: ContainerState[]
+  /** The current uploads and verifications. */
   backups: HostBackup[]
+  /** The repositories with earlier backups that their hosts have yet to pass on. */
+  histories: HostBackup[]
   /** Set for a service with failover. */
   ownership?: UnitOwnership | undefined
   fault?: ServiceFault | undefined
@@ -205,7 +208,11 @@ function* servicesOf(
     const reports = backups.filter((each) => each.project === project && each.service === name)
     return {
       ...{ project, name, qualifiedName: qualifiedName({ project, service: name }), containers, isJob },
-      backups: currentBackups(reports, ownership),
+      backups: currentBackups(
+        reports.filter(({ kind }) => kind !== 'history'),
+        ownership,
+      ),
+      histories: reports.filter(({ kind }) => kind === 'history'),
       ownership,
       oneOffs: group.filter(({ isOneOff }) => isOneOff),
       dependencies: [...new Set(needed)].filter((each) => each !== name).sort(),

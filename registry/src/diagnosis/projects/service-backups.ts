@@ -59,6 +59,10 @@ export function areOnlyLocal(reports: readonly HostBackup[], containers: readonl
   return made.length > 0 && made.every(isLocal)
 }
 
+/** The reports of the receivers that refuse uploads for lack of room. */
+export const refusalsIn = (reports: readonly HostBackup[]): HostBackup[] =>
+  reports.filter(({ isSilent, notices }) => !isSilent && notices?.some(({ kind }) => kind === 'full'))
+
 /** The volumes and paths to which the containers write, including anonymous volumes. */
 export const writtenData = (containers: readonly ContainerState[]): HostMount[] =>
   containers.flatMap(({ host, mounts }) =>
