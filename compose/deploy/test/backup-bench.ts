@@ -28,7 +28,7 @@ import type { EngineDouble, Interceptor } from './engine-double.ts'
 import { put, read } from './file-site.ts'
 import { helperOf } from './helper-in-process.ts'
 import { MirrorLinks } from './mirror-links.ts'
-import { ResticDouble } from './restic-double.ts'
+import { packBytesIn, ResticDouble } from './restic-double.ts'
 import { RollingBench } from './rolling-bench.ts'
 import { type ServiceModel, web } from './rolling-projects.ts'
 
@@ -57,10 +57,13 @@ export class BackupBench extends RollingBench {
   readonly world: { time: number; targets: string }
   /** How far the wall clock of each host is ahead. */
   readonly clockErrors: Record<string, number> = {}
-  /** By host. */
+  /** The usable space, by host. Takes precedence over `diskSizes`. */
   readonly space: Record<string, number> = {}
+  /** By host. Only the bytes of `restic.addedBytes` fill such a disk. */
+  readonly diskSizes: Record<string, number> = {}
   readonly processes = new Map<string, { process: RecoveryProcess; worker: RecoveryWorker; stop(): void }>()
   readonly mirrorLinks = new MirrorLinks()
+  readonly historyLinks = new MirrorLinks()
   /** `HOST OPERATION` for each call of a helper. */
   readonly helperCalls: string[] = []
   #interceptHelper: Interceptor = () => undefined
@@ -72,6 +75,15 @@ export class BackupBench extends RollingBench {
       const host = Object.keys(this.clockErrors).find((name) => path.startsWith(`${this.rootOf(name)}/`))
       return this.time + (this.clockErrors[host ?? ''] ?? 0)
     })
+    this.restic.diskAt = (path) => {
+      const host = Object.keys(this.diskSizes).find((name) => path.startsWith(`${this.rootOf(name)}/`))
+      if (host === undefined) return undefined
+      return {
+        pieceSize: Math.ceil(this.diskSizes[host]! / 50),
+        freeBytes: () => this.freeBytesOn(host),
+        afterPiece: async () => this.processes.get(host)?.worker.receive(),
+      }
+    }
     this.isRolling = false
     this.checksData = false
     for (const [at, engine] of this.engines.entries()) {
@@ -101,6 +113,16 @@ export class BackupBench extends RollingBench {
 
   engineOf(host: string): EngineDouble {
     return this.engines.find(({ name }) => name === host)!
+  }
+
+  /** Includes the part of the disk that backups leave to the services. For a host in `diskSizes`. */
+  freeBytesOn(host: string): number {
+    return this.diskSizes[host]! - packBytesIn(new RecoveryFiles(this.rootOf(host)).repositories)
+  }
+
+  usableSpaceOn(host: string): number {
+    const size = this.diskSizes[host]
+    return this.space[host] ?? (size ? Math.max(0, this.freeBytesOn(host) - Math.min(1e9, size / 20)) : 1e12)
   }
 
   /** The container of a service on a host. */
@@ -195,6 +217,7 @@ export class BackupBench extends RollingBench {
     this.processes.get(host)?.stop()
     this.processes.delete(host)
     this.mirrorLinks.unplug(`10.210.${host.at(-1)}.253`)
+    this.historyLinks.unplug(`10.210.${host.at(-1)}.253`)
     this.restic.servers.delete(`${this.contextOf(host).address}:8000`)
     engine.containers = engine.containers.filter(({ name }) => name !== recoveryService)
   }
@@ -222,8 +245,9 @@ export class BackupBench extends RollingBench {
         failoverFiles: new FailoverFiles(root, files.directory),
       },
       ...{ restic: this.restic, startRestServer: this.restic.startRestServer, startThawGuard },
-      usableSpace: () => this.space[host] ?? 1e12,
+      usableSpace: () => this.usableSpaceOn(host),
       mirrorNetwork: this.mirrorLinks.networkOf(`10.210.${host.at(-1)}.253`),
+      ...{ historyNetwork: this.historyLinks.networkOf(`10.210.${host.at(-1)}.253`) },
       clock: () => this.failoverPartsOf(host).clock(),
       now: () => this.time + (this.clockErrors[host] ?? 0),
       log: () => {},

@@ -2,18 +2,35 @@
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
 import fs from 'node:fs'
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
 import type { ResticSnapshot } from '../src/model/backups/snapshots.ts'
 import { runProgram } from '../src/recovery/programs.ts'
 import { htpasswdHash } from '../src/recovery/recovery-files.ts'
 import type { RestServerSettings, StartRestServer } from '../src/recovery/rest-server.ts'
 import type { Repository, Restic, Upload } from '../src/recovery/restic.ts'
+import { put } from './file-site.ts'
+
+/** A disk of limited size. */
+export interface DiskDouble {
+  /** The bytes that an upload writes between two looks of the receiver. */
+  pieceSize: number
+  freeBytes(): number
+  afterPiece(): Promise<void>
+}
 
 export class ResticDouble implements Restic {
   /** `OPERATION TITLE` for each call. */
   readonly calls: string[] = []
   /** Runs before each operation, and may throw. */
   intercept = (_call: string): unknown => undefined
+  /** The bytes that the next upload adds to a repository, as a sparse file. @param name such as `shop.db` */
+  addedBytes = (_name: string, _title: string): number => 0
+  /** Whether the next upload fails after half of its bytes, which stay until a prune. */
+  failsHalfway = (_name: string, _title: string): boolean => false
+  /** Undefined for a path on an unlimited disk. */
+  diskAt = (_path: string): DiskDouble | undefined => undefined
+  /** The names of the repositories whose index lists some data twice. */
+  readonly withDuplicates = new Set<string>()
   /** By `ADDRESS:PORT`. */
   readonly servers = new Map<string, RestServerSettings>()
   readonly #directory: string
@@ -63,8 +80,14 @@ export class ResticDouble implements Restic {
     ])
     signal?.throwIfAborted()
     const id = randomBytes(8).toString('hex')
+    const name = basename(repository.url)
+    const bytes = Math.round(this.addedBytes(name, repository.title))
+    const fails = this.failsHalfway(name, repository.title)
+    const time = new Date(at).toISOString()
+    if (bytes > 0) await this.#writePack(repository, id, fails ? Math.ceil(bytes / 2) : bytes)
+    if (fails) throw new Error(`the connection to ${repository.title} is lost`)
     for (const each of paths) copy(join(cwd, each), `${path}/data/${id}/${each}`)
-    this.#saveSnapshot(path as string, { id, time: new Date(at).toISOString(), tags })
+    this.#saveSnapshot(path as string, { id, time, tags, summary: { backup_end: time, data_added_packed: bytes } })
   }
 
   async copy(repository: Repository, source: Repository, ids: readonly string[]): Promise<void> {
@@ -75,6 +98,8 @@ export class ResticDouble implements Restic {
       const { original = snapshot.id } = snapshot
       if (present.includes(original)) continue
       const id = randomBytes(8).toString('hex')
+      const pack = fs.statSync(`${from}/data/${snapshot.id}.pack`, { throwIfNoEntry: false })
+      if (pack) await this.#writePack(repository, id, pack.size)
       copy(`${from}/data/${snapshot.id}`, `${path}/data/${id}`)
       this.#saveSnapshot(path, { ...snapshot, id, original })
     }
@@ -109,14 +134,50 @@ export class ResticDouble implements Restic {
     await this.#open('verify', repository)
   }
 
+  /** Neither listed in `calls` nor intercepted. */
+  async hasDuplicates(repository: Repository): Promise<boolean> {
+    return this.withDuplicates.has(basename(repository.url))
+  }
+
+  async forget(repository: Repository, ids: readonly string[]): Promise<void> {
+    removeSnapshots(await this.#open('forget', repository), ids)
+  }
+
   async prune(repository: Repository, forgottenIds: readonly string[]): Promise<void> {
     const path = await this.#open('prune', repository)
-    for (const id of forgottenIds)
-      for (const folder of ['snapshots', 'data']) fs.rmSync(`${path}/${folder}/${id}`, { recursive: true, force: true })
+    removeSnapshots(path, forgottenIds)
+    const needed = new Set([...entriesOf(`${path}/snapshots`), ...entriesOf(`${path}/locks`)])
+    for (const entry of entriesOf(`${path}/data`))
+      if (!needed.has(basename(entry, '.pack'))) fs.rmSync(`${path}/data/${entry}`, { recursive: true })
+    this.withDuplicates.delete(basename(repository.url))
+  }
+
+  async testLocks(repository: Repository): Promise<void> {
+    await this.#open('testLocks', repository)
   }
 
   async unlock(repository: Repository): Promise<void> {
     await this.#open('unlock', repository)
+  }
+
+  /** Holds a lock, as restic does. The receiver may refuse each piece. */
+  async #writePack(repository: Repository, id: string, bytes: number): Promise<void> {
+    const path = this.#pathOf('upload', repository)
+    const disk = this.diskAt(path)
+    const pack = `${path}/data/${id}.pack`
+    put(path, { [`locks/${id}`]: '', [`data/${id}.pack`]: '' })
+    try {
+      for (let written = 0; written < bytes; ) {
+        if (written > 0) await disk?.afterPiece()
+        this.#pathOf('upload', repository)
+        const piece = Math.min(bytes - written, disk?.pieceSize ?? bytes)
+        if (disk && piece > disk.freeBytes()) throw new Error(`the disk of ${repository.title} is full`)
+        written += piece
+        fs.truncateSync(pack, written)
+      }
+    } finally {
+      fs.rmSync(`${path}/locks/${id}`, { force: true })
+    }
   }
 
   /** The time of the file is the arrival, on the test's clock. */
@@ -144,7 +205,8 @@ export class ResticDouble implements Restic {
         server.users[name] !== htpasswdHash(environment.RESTIC_REST_PASSWORD ?? '')
       )
         throw new Error(`${title} rejects the credentials`)
-      if (server.isFull && operation === 'upload') throw new Error(`the disk of ${title} is full`)
+      if ((server.isFull || server.refused?.includes(name)) && operation === 'upload')
+        throw new Error(`the disk of ${title} is full`)
       path = `${server.directory}/${name}`
     }
     if (fs.existsSync(`${path}/password`) && fs.readFileSync(`${path}/password`, 'utf8') !== password)
@@ -153,9 +215,22 @@ export class ResticDouble implements Restic {
   }
 }
 
+const entriesOf = (path: string): string[] => (fs.existsSync(path) ? fs.readdirSync(path) : [])
+
+function removeSnapshots(path: string, ids: readonly string[]): void {
+  for (const id of ids) fs.rmSync(`${path}/snapshots/${id}`, { force: true })
+}
+
+/** The bytes that uploads have added to the repositories in a directory. */
+export function packBytesIn(directory: string): number {
+  const packs = entriesOf(directory).flatMap((name) =>
+    entriesOf(`${directory}/${name}/data`).flatMap((entry) => (entry.endsWith('.pack') ? `${name}/data/${entry}` : [])),
+  )
+  return packs.reduce((sum, pack) => sum + fs.statSync(`${directory}/${pack}`).size, 0)
+}
+
 function snapshotsAt(path: string): ResticSnapshot[] {
-  const ids = fs.existsSync(`${path}/snapshots`) ? fs.readdirSync(`${path}/snapshots`) : []
-  return ids.map((id) => JSON.parse(fs.readFileSync(`${path}/snapshots/${id}`, 'utf8')))
+  return entriesOf(`${path}/snapshots`).map((id) => JSON.parse(fs.readFileSync(`${path}/snapshots/${id}`, 'utf8')))
 }
 
 /** With a filter, Node also copies the modes of directories. */

@@ -4,6 +4,7 @@ import { once } from 'node:events'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { createInterface } from 'node:readline'
+import { startUploadGate } from './upload-gate.ts'
 
 export const restServerPort = 8000
 
@@ -16,6 +17,8 @@ export interface RestServerSettings {
   users: Record<string, string>
   /** Answers each upload with status 507. */
   isFull: boolean
+  /** The repositories whose uploads get status 507. */
+  refused?: readonly string[]
 }
 
 export interface RestServer {
@@ -28,7 +31,8 @@ export interface RestServer {
 
 export type StartRestServer = (settings: RestServerSettings) => Promise<RestServer>
 
-export const startRestServer: StartRestServer = async ({ directory, address, port, users, isFull }) => {
+export const startRestServer: StartRestServer = async (settings) => {
+  const { directory, address, port, users, isFull, refused = [] } = settings
   const folder = mkdtempSync(`${tmpdir()}/rest-server-`)
   const writeUsers = (all: RestServerSettings['users']): void =>
     writeFileSync(
@@ -38,9 +42,10 @@ export const startRestServer: StartRestServer = async ({ directory, address, por
         .join(''),
     )
   writeUsers(users)
+  const socket = refused.length > 0 ? `${folder}/socket` : undefined
   const child = spawn('restic-rest-server', [
     ...['--append-only', '--private-repos', `--path=${directory}`, `--htpasswd-file=${folder}/users`],
-    ...[`--listen=${address}:${port}`, ...(isFull ? ['--max-size=1'] : [])],
+    ...[`--listen=${socket ? `unix:${socket}` : `${address}:${port}`}`, ...(isFull ? ['--max-size=1'] : [])],
   ])
   const ending = once(child, 'close').finally(() => rmSync(folder, { recursive: true }))
   let lastLine = ''
@@ -59,9 +64,18 @@ export const startRestServer: StartRestServer = async ({ directory, address, por
         onLine = (line) => pattern.test(line) && resolve(pattern.exec(line) as RegExpExecArray)
       }),
     ])
-  const [, actualPort] = await logged(/start server on .*:(\d+)$/)
+  const kill = async (): Promise<void> => {
+    child.kill('SIGKILL')
+    await ending
+  }
+  const [, actualPort] = await logged(/start server on .*?(\d*)$/)
+  const gate = socket
+    ? await startUploadGate({ address, port, socket, refused }).catch((error) =>
+        kill().then(() => Promise.reject(error)),
+      )
+    : undefined
   return {
-    port: Number(actualPort),
+    port: gate?.port ?? Number(actualPort),
     isRunning: () => child.exitCode === null && child.signalCode === null,
     async setUsers(all) {
       writeUsers(all)
@@ -69,8 +83,7 @@ export const startRestServer: StartRestServer = async ({ directory, address, por
       await logged(/reload/i)
     },
     async stop() {
-      child.kill('SIGKILL')
-      await ending
+      await Promise.all([gate?.close(), kill()])
     },
   }
 }

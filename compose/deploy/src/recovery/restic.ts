@@ -2,6 +2,7 @@
 import fs from 'node:fs'
 import http from 'node:http'
 import { hostname, setPriority } from 'node:os'
+import { createInterface } from 'node:readline'
 import { text } from 'node:stream/consumers'
 import type { Millis } from 'registry/model'
 import type { ResticSnapshot } from '../model/backups/snapshots.ts'
@@ -13,6 +14,7 @@ import {
   type ResticRun,
   type RunOptions,
   startRestic,
+  undeletableKindIn,
 } from './restic-process.ts'
 
 export type { Repository }
@@ -29,6 +31,15 @@ export interface Upload {
   isLive: boolean
   /** Ends the upload, which rejects with the signal's reason. */
   signal?: AbortSignal | undefined
+}
+
+export interface Deletion {
+  /** Fails as `locked` instead of waiting for an upload. */
+  isImpatient?: boolean
+  /** Also repacks for a small gain. Otherwise, a twentieth of the repository may stay unused. */
+  isThorough?: boolean
+  /** On a local disk without room for a new index, deletes the old index first. After an interruption, the index needs a repair. */
+  mayDropIndex?: boolean
 }
 
 export interface Restic {
@@ -54,8 +65,14 @@ export interface Restic {
   archive(repository: Repository, id: string): AsyncIterable<Buffer>
   /** @param part such as `3/30`. Default: reads all data */
   verify(repository: Repository, part?: string): Promise<void>
+  /** Whether the index lists some data twice. A prune keeps either copy, without reading it. */
+  hasDuplicates(repository: Repository): Promise<boolean>
+  /** Deletes these snapshots. Only a prune frees the room of their data. */
+  forget(repository: Repository, ids: readonly string[], deletion?: Deletion): Promise<void>
   /** Deletes these snapshots, and all data that no snapshot needs, such as that of failed uploads. The repository may be missing. */
-  prune(repository: Repository, forgottenIds: readonly string[]): Promise<void>
+  prune(repository: Repository, forgottenIds: readonly string[], deletion?: Deletion): Promise<void>
+  /** Takes a shared lock, and fails unless that lock can be deleted. */
+  testLocks(repository: Repository): Promise<void>
   /** Removes the locks of processes that have ended. */
   unlock(repository: Repository): Promise<void>
 }
@@ -71,6 +88,8 @@ interface ResticSettings {
   lockWait: Millis
 }
 
+type ChangeOptions = Partial<RunOptions> & Deletion
+
 const defaults: ResticSettings = {
   cache: undefined,
   isBackground: false,
@@ -80,7 +99,7 @@ const defaults: ResticSettings = {
 }
 const probeTimeout: Millis = 5000
 /** A running restic replaces its lock every five minutes, and gives up before the lock has this age. */
-const staleLockAge: Millis = 30 * 60_000
+export const staleLockAge: Millis = 30 * 60_000
 /** The attempts that outlast the replacement of a lock, and `staleLockAge`. */
 const lockAttempts = { replacement: 3, max: 16 }
 const clockLeadMax: Millis = 5 * 60_000
@@ -123,9 +142,12 @@ export class ResticProgram implements Restic {
     await (isLive ? run.catch(onFailure('incomplete', () => {})) : run)
   }
 
+  /** `--no-lock` applies only to the source, whose disk may be full. */
   async copy(repository: Repository, source: Repository, ids: readonly string[], signal?: AbortSignal): Promise<void> {
     for (let at = 0; at < ids.length; at += idsPerRun)
-      await this.#change(withSource(repository, source), ['copy', ...ids.slice(at, at + idsPerRun)], { signal })
+      await this.#change(withSource(repository, source), ['copy', '--no-lock', ...ids.slice(at, at + idsPerRun)], {
+        signal,
+      })
   }
 
   async list(repository: Repository): Promise<ResticSnapshot[]> {
@@ -153,7 +175,7 @@ export class ResticProgram implements Restic {
   }
 
   /**
-   * Only this process prunes the repository, so the check needs no lock, which would block uploads.
+   * The caller keeps prunes away, so the check needs no lock of restic, which would block uploads.
    * restic creates an empty cache for each check, so no cached file hides damage.
    */
   async verify(repository: Repository, part?: string): Promise<void> {
@@ -161,18 +183,58 @@ export class ResticProgram implements Restic {
     await this.#run(repository, ['check', '--quiet', '--no-lock', ...this.#cacheOptions(repository), extent])
   }
 
-  /** `forget --prune` would prune only after it has deleted a snapshot. */
-  async prune(repository: Repository, forgottenIds: readonly string[]): Promise<void> {
+  async hasDuplicates(repository: Repository): Promise<boolean> {
+    const { child, success } = this.#start(repository, [...reading, 'list', 'blobs'], {})
+    // The first 52 bits of each ID take little memory, and a false alarm is harmless.
+    const prefixes: number[] = []
+    for await (const line of createInterface({ input: child.stdout }))
+      prefixes.push(Number.parseInt(line.slice('data '.length).slice(0, 13), 16) * (line.startsWith('tree') ? -1 : 1))
+    await success.catch(onFailure('missing', () => {}))
+    return Float64Array.from(prefixes)
+      .sort()
+      .some((prefix, at, sorted) => prefix === sorted[at - 1])
+  }
+
+  async forget(repository: Repository, ids: readonly string[], deletion: Deletion = {}): Promise<void> {
     const work = async (): Promise<void> => {
-      for (let at = 0; at < forgottenIds.length; at += idsPerRun)
-        await this.#change(repository, ['forget', ...forgottenIds.slice(at, at + idsPerRun)])
+      for (let at = 0; at < ids.length; at += idsPerRun)
+        await this.#change(repository, ['forget', ...ids.slice(at, at + idsPerRun)], deletion)
+    }
+    // A full disk has no room for restic's lock.
+    const removeFiles = (): void => {
+      for (const id of ids) fs.rmSync(`${repository.url}/snapshots/${id}`, { force: true })
+    }
+    await (isLocal(repository) ? work().catch(onFailure('full', removeFiles)) : work())
+  }
+
+  /** `forget --prune` would prune only after it has deleted a snapshot. */
+  async prune(repository: Repository, forgottenIds: readonly string[], deletion: Deletion = {}): Promise<void> {
+    const prune = (...args: string[]): Promise<void> =>
+      this.#change(repository, ['prune', ...(deletion.isThorough ? ['--max-unused=0'] : []), ...args], deletion)
+    const dropIndexFirst = async (): Promise<void> => {
+      const { id } = JSON.parse(await this.#request(repository, ['cat', 'config']))
+      await prune(`--unsafe-recover-no-free-space=${id}`).catch(async (error) => {
+        if (fs.readdirSync(`${repository.url}/index`).length === 0) await this.#change(repository, ['repair', 'index'])
+        throw error
+      })
+    }
+    const work = async (): Promise<void> => {
+      await this.forget(repository, forgottenIds, deletion)
       // restic copies the partly used packs before it deletes any of them.
       const disk = isLocal(repository) && fs.existsSync(repository.url) && fs.statfsSync(repository.url)
       const limit = disk ? [`--max-repack-size=${Math.floor((disk.bavail * disk.bsize) / 2)}`] : []
-      const onlyDelete = (): Promise<void> => this.#change(repository, ['prune', '--max-repack-size=0'])
-      await this.#change(repository, ['prune', ...limit]).catch(onFailure('full', onlyDelete))
+      const pruning = prune(...limit).catch(onFailure('full', () => prune('--max-repack-size=0')))
+      await (disk && deletion.mayDropIndex ? pruning.catch(onFailure('full', dropIndexFirst)) : pruning)
     }
     await work().catch(onFailure('missing', () => {}))
+  }
+
+  async testLocks(repository: Repository): Promise<void> {
+    const isFatal = (line: string): boolean => undeletableKindIn(line) === 'lock'
+    await this.#run(repository, ['--quiet', '--no-cache', 'cat', 'config'], {
+      isFatal,
+      patience: this.#settings.request,
+    })
   }
 
   /** `restic unlock` compares the time in a lock with this host's clock, so a host that is ahead would remove a lock that is in use. */
@@ -190,7 +252,7 @@ export class ResticProgram implements Restic {
   }
 
   /** Runs a command that needs a lock. */
-  async #change(repository: Repository, args: string[], options: Partial<RunOptions> = {}, attempt = 0): Promise<void> {
+  async #change(repository: Repository, args: string[], options: ChangeOptions = {}, attempt = 0): Promise<void> {
     const wait = `--retry-lock=${attempt === 0 ? 0 : this.#settings.lockWait}ms`
     const run = this.#run(repository, ['--quiet', wait, ...this.#cacheOptions(repository), ...args], options)
     const retry = async (): Promise<void> => {
@@ -200,7 +262,7 @@ export class ResticProgram implements Restic {
         await removeLocks(repository, (_id, age) => Math.abs(age) > staleLockAge)
       await this.#change(repository, args, options, attempt + 1)
     }
-    await (attempt < lockAttempts.max ? run.catch(onFailure('locked', retry)) : run)
+    await (attempt < lockAttempts.max && !options.isImpatient ? run.catch(onFailure('locked', retry)) : run)
   }
 
   /** The cache of a local repository would only take space, on a disk that may be full. */

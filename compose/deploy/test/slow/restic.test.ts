@@ -18,8 +18,8 @@ describe('restic', function () {
   let folder: string
   let server: RestServer
 
+  const users = { 'shop.db': `{SHA}${hash('sha1', 'secret', 'base64')}` }
   const serve = async (isFull = false) => {
-    const users = { 'shop.db': `{SHA}${hash('sha1', 'secret', 'base64')}` }
     server = await startRestServer({ directory: `${folder}/backups`, address: '127.0.0.1', port: 0, users, isFull })
   }
   const remote = (name = 'shop.db', secret = 'secret'): Repository => ({
@@ -112,6 +112,28 @@ describe('restic', function () {
     assert.deepEqual(await times(), before)
     await restic.prune(local(), [(await restic.list(local()))[1]!.id, 'f'.repeat(64)])
     assert.deepEqual([before.length, await times()], [6, before.filter((at) => at !== noon)])
+  })
+
+  it('copies snapshots from rest-server once, into a repository that divides files as its model does', async () => {
+    const copy = { ...local(), url: `${folder}/backups/copy` }
+    const polynomialOf = ({ url, password }: Repository) => {
+      const env = { PATH: process.env.PATH, RESTIC_REPOSITORY: url, RESTIC_PASSWORD: password }
+      return JSON.parse(`${execFileSync('restic', ['cat', 'config', '--no-cache', '-q'], { env })}`).chunker_polynomial
+    }
+    assert.match(await restic.prepare(copy, remote()), /^[0-9a-f]{64}$/)
+    const ids = (await restic.list(remote())).slice(0, 2).map(({ id }) => id)
+    await restic.copy(copy, remote(), ids.slice(0, 1))
+    await restic.copy(copy, remote(), ids)
+    assert.deepEqual(
+      (await restic.list(copy)).map(({ original }) => original),
+      ids,
+    )
+    await restic.verify(copy)
+
+    await server.setUsers({ ...users, 'blog.db': users['shop.db'] })
+    const environment = { RESTIC_REST_USERNAME: 'blog.db', RESTIC_REST_PASSWORD: 'secret' }
+    await restic.prepare({ ...remote('blog.db'), environment }, copy)
+    assert.equal(polynomialOf({ ...local(), url: `${folder}/backups/blog.db` }), polynomialOf(local()))
   })
 
   it('finds a damaged pack in a verification and in a download', async () => {

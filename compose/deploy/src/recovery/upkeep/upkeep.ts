@@ -30,9 +30,9 @@ const verificationInterval: Millis = 86_400_000
 const firstVerificationDelay: Millis = 600_000
 
 export class Upkeep {
+  readonly clock: BackupClock
   readonly #context: RecoveryContext
   readonly #history: TaskHistory
-  readonly #clock: BackupClock
   readonly #receiver: Receiver
   readonly #queues = new SerialQueues()
   /** The targets with a running verification. */
@@ -42,7 +42,7 @@ export class Upkeep {
   constructor(context: RecoveryContext, history: TaskHistory) {
     this.#context = context
     this.#history = history
-    this.#clock = new BackupClock(context)
+    this.clock = new BackupClock(context)
     this.#receiver = new Receiver(context)
   }
 
@@ -75,17 +75,22 @@ export class Upkeep {
 
   /** Starts what is due, the most overdue first. Calls may overlap. @returns when those tasks have ended */
   async startDue(): Promise<void> {
-    this.#clock.read()
+    this.clock.read()
     const dueAt = ({ key, interval, firstDelay }: Task): Millis => this.#history.dueAt(key, interval, firstDelay)
     const due = this.#verifications.filter((task) => dueAt(task) <= this.#context.now())
     const started: Promise<unknown>[] = []
     for (const task of due.sort((one, other) => dueAt(one) - dueAt(other))) {
       if (this.#verifiedTargets.has(task.target)) continue
       this.#verifiedTargets.add(task.target)
-      const run = verifyAndPrune(this.#context, this.#history, this.#clock, task)
+      const run = verifyAndPrune(this.#context, this.#history, this.clock, task)
       started.push(run.finally(() => this.#verifiedTargets.delete(task.target)))
     }
     await Promise.all(started)
+  }
+
+  /** Whether this host refuses the uploads of a project for lack of room. */
+  refuses(_project: string): boolean {
+    return this.#context.usableSpace(this.#context.files.repositories) <= 0
   }
 
   /** Why the last verification of a repository on this host has failed; '' if the repository counts as intact. */

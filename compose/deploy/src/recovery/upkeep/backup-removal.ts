@@ -1,0 +1,74 @@
+/** The host's side of `docker rollcall backup rm`. Needs neither the recovery process nor room on the disk. */
+import { setTimeout as pause } from 'node:timers/promises'
+import type { Millis } from 'registry/model'
+import { type BackupSource, type DataSet, repositoryNameOf } from '../../model/backups/recovery-plan.ts'
+import { messageOf } from '../../model/errors.ts'
+import type { RecoveryContext } from '../context.ts'
+import { repositoryAt } from '../repositories.ts'
+import type { Deletion, Repository } from '../restic.ts'
+import { onFailure } from '../restic-process.ts'
+import { directorySize } from './directory-size.ts'
+import { lockIdleRepository } from './repository-lock.ts'
+import { hasLiveLock } from './restic-locks.ts'
+
+const retryInterval: Millis = 1000
+const attemptsMax = 120
+
+export function removalOperations(context: RecoveryContext) {
+  return {
+    /** @returns the bytes that are freed; null at a further target */
+    async removeSnapshots(source: BackupSource, set: DataSet, ids: readonly string[]): Promise<number | null> {
+      const invalid = ids.find((id) => !/^[0-9a-f]+$/.test(id))
+      if (invalid !== undefined) throw new Error(`${JSON.stringify(invalid)} is not the ID of a snapshot`)
+      const repository = repositoryAt(context, source, set)
+      if (source.kind !== 'local') return remove(context, repository, ids, {}).then(() => null)
+      for (let attempt = 0; attempt < attemptsMax; attempt++) {
+        const freed = await removeIfIdle(context, set, repository, ids)
+        if (freed !== undefined) return freed
+        await pause(retryInterval)
+      }
+      throw new Error(
+        `an upload, a verification or a restore is using ${repositoryNameOf(set)} on ${context.host}. Try again later`,
+      )
+    },
+  }
+}
+
+/** @returns the bytes that are freed, or undefined if the repository is busy */
+async function removeIfIdle(
+  context: RecoveryContext,
+  set: DataSet,
+  repository: Repository,
+  ids: readonly string[],
+): Promise<number | undefined> {
+  if (hasLiveLock(repository, (_name, writtenAt) => context.now() - writtenAt)) return undefined
+  const lock = await lockIdleRepository(context.files, set)
+  if (lock === undefined) return undefined
+  try {
+    const before = await directorySize(repository.url)
+    await remove(context, repository, ids, { isImpatient: true, isThorough: true, mayDropIndex: true })
+    return Math.max(0, before - (await directorySize(repository.url)))
+  } catch (error) {
+    return onFailure('locked', () => undefined)(error)
+  } finally {
+    lock.release()
+  }
+}
+
+async function remove(
+  { restic }: RecoveryContext,
+  repository: Repository,
+  ids: readonly string[],
+  deletion: Deletion,
+): Promise<void> {
+  await restic.forget(repository, ids, deletion)
+  try {
+    // The prune might keep a forged copy of some data, and delete the real copy.
+    if (await restic.hasDuplicates(repository)) await restic.verify(repository)
+  } catch (error) {
+    throw new Error(
+      `the backups are deleted, but their room is not freed: ${messageOf(error)}. See "Repair a repository" in docs/guides/backups.md`,
+    )
+  }
+  await restic.prune(repository, [], deletion)
+}

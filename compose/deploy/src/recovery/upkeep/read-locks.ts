@@ -1,0 +1,32 @@
+/** The local repositories that one helper reads. Nothing is deleted from them until the helper ends, so a chosen backup stays. */
+import { type BackupSource, type DataSet, repositoryNameOf } from '../../model/backups/recovery-plan.ts'
+import type { RecoveryContext } from '../context.ts'
+import { repositoryAt } from '../repositories.ts'
+import type { Repository } from '../restic.ts'
+import { lockRepository, type RepositoryLock } from './repository-lock.ts'
+
+export class ReadLocks {
+  readonly #context: RecoveryContext
+  /** By the name of the repository. */
+  readonly #locks = new Map<string, Promise<RepositoryLock>>()
+
+  constructor(context: RecoveryContext) {
+    this.#context = context
+  }
+
+  /** Waits for a running deletion. */
+  async open(source: BackupSource, set: DataSet): Promise<Repository> {
+    const name = repositoryNameOf(set)
+    if (source.kind === 'local') {
+      if (!this.#locks.has(name)) this.#locks.set(name, lockRepository(this.#context.files, set, 'read'))
+      await this.#locks.get(name)
+    }
+    return repositoryAt(this.#context, source, set)
+  }
+
+  async release(): Promise<void> {
+    const locks = [...this.#locks.values()]
+    this.#locks.clear()
+    await Promise.allSettled(locks.map(async (lock) => (await lock).release()))
+  }
+}
