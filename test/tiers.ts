@@ -56,7 +56,7 @@ export const testRows: readonly TestRow[] = [
   ['compose/deploy/test/recorded-modes', 'ci', 'deploy', 15],
   ['compose/deploy/test/keep-backups', 'ci', 'deploy', 5],
   ['compose/deploy/test/{mirror-commands,mirror-libraries,mirror-settings,mirrors}', 'ci', 'deploy', 20],
-  ['compose/deploy/test/{backups,cleanup,failover,jobs,project-restores}', 'ci', 'deploy', 20],
+  ['compose/deploy/test/{backups,cleanup,failover,jobs,project-restores,pruned-backups}', 'ci', 'deploy', 20],
   ['test/scripts/join-{docker-dns,other-hosts,tunnel}', 'release', 'install', 30],
 
   // The default tier: any user, no system packages, no test near the limit of 100 seconds.

@@ -1,5 +1,6 @@
 /** Brings a project's record up to date with its containers. This also adopts a project that was started without the plugin. Pure. */
 
+import { wholeProject } from './backups/backup-records.ts'
 import type { ContainerSummary } from './docker-shapes.ts'
 import { composeIdentity, pathsLabel } from './labels.ts'
 import { union } from './lists.ts'
@@ -51,6 +52,7 @@ export function observedRecord(
       }
     }
     if (identity.isOneOff) continue
+    for (const name of [wholeProject, identity.service]) delete record.discardedBackups?.[name]
     service.directory ??= identity.directory
     if (container.State === 'running') delete service.isStopped
     const ports = (container.Ports ?? []).flatMap(({ PublicPort, Type }) => (PublicPort ? `${PublicPort}/${Type}` : []))

@@ -92,6 +92,8 @@ export interface ProjectRecord {
   keepBackups?: Millis
   /** The highest epoch of the backups. Outlasts `backups`. */
   backupEpoch?: number
+  /** By service, or `wholeProject`: the highest epoch of the backups whose data `down --volumes` or `forget` has given up. */
+  discardedBackups?: Record<string, number>
   /** Oldest first. */
   updateMarks?: UpdateMark[]
   /** By the name of the unit. */

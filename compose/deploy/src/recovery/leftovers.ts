@@ -1,9 +1,8 @@
 /** The host's side of `docker rollcall prune`. The host finds the data by its names, so no record can choose another path. */
-import fs from 'node:fs'
 import { posix } from 'node:path'
 import { MountTable } from '../helper/files/mount-table.ts'
 import { isWithin } from '../helper/protocol.ts'
-import { dataSetsIn, repositoriesDirectory } from '../model/backups/recovery-plan.ts'
+import { type BackupSource, type DataSet, dataSetsIn, repositoriesDirectory } from '../model/backups/recovery-plan.ts'
 import type { HostDataModes } from '../model/data-modes.ts'
 import { deviceOf } from '../model/data-places.ts'
 import type { InspectedVolume } from '../model/docker-shapes.ts'
@@ -13,6 +12,7 @@ import { projectOfOldCopy } from '../model/moves/move-paths.ts'
 import { isSharedPath } from '../model/shared-data.ts'
 import type { RecoveryContext } from './context.ts'
 import { diskUsage, removePaths } from './programs.ts'
+import { entriesOf, removeRepository, surveyRepository } from './repository-removal.ts'
 
 export interface Leftover {
   kind: 'volume' | 'path' | 'repository'
@@ -47,9 +47,16 @@ export function leftoverOperations(context: RecoveryContext) {
         leftovers.push({ kind, name, size: await diskUsage(root + path, []) })
       return leftovers
     },
-    /** @returns false if the search no longer finds the data */
-    async removeLeftover(search: LeftoverSearch, name: string): Promise<boolean> {
+    surveyRepository: (source: BackupSource, set: DataSet) => surveyRepository(context, source, set),
+    /** @param checkedIds for a repository, the snapshots that may be deleted @returns false if the data is gone or needed */
+    async removeLeftover(
+      search: LeftoverSearch,
+      name: string,
+      checkedIds?: readonly string[] | null,
+    ): Promise<boolean> {
       const found = (await locate(context, search)).find((each) => each.name === name)
+      const [set] = found?.kind === 'repository' ? dataSetsIn(search.project, [posix.basename(name)]) : []
+      if (set) return removeRepository(context, set, checkedIds ?? undefined)
       if (found) await (found.kind === 'volume' ? engine.volumes.remove(name) : removePaths([root + found.path]))
       return found !== undefined
     },
@@ -99,6 +106,3 @@ async function locate(
 
 const volumesOf = async ({ engine }: RecoveryContext): Promise<InspectedVolume[]> =>
   (await engine.call<{ Volumes: InspectedVolume[] | null }>('GET', '/volumes')).Volumes ?? []
-
-const entriesOf = (path: string): string[] =>
-  fs.existsSync(path) && fs.statSync(path).isDirectory() ? fs.readdirSync(path) : []

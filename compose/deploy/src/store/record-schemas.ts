@@ -121,6 +121,7 @@ export const projectSchema = (project: string): z.ZodMiniType =>
     backups: z.optional(z.record(text, assignment)),
     keepBackups: z.optional(z.number().check(z.positive())),
     backupEpoch: z.optional(z.int()),
+    discardedBackups: z.optional(z.record(text, z.int())),
     updateMarks: z.optional(z.array(updateMark)),
     failovers: z.optional(z.record(text.check(z.regex(/^\w[\w.-]*$/)), failover)),
     scheduledJobs: z.optional(

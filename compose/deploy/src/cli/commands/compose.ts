@@ -8,6 +8,7 @@ import { join } from 'node:path'
 import { print } from 'registrator/print'
 import { during, lendTerminal } from '../../engine/activities.ts'
 import type { Cluster } from '../../engine/cluster.ts'
+import { discardBackups } from '../../model/backups/removed-backups.ts'
 import { messageOf, Refusal } from '../../model/errors.ts'
 import { hasSchedule } from '../../model/jobs/job-labels.ts'
 import type { HostContainer } from '../../model/observed-record.ts'
@@ -155,7 +156,12 @@ export async function changeProject(
     await requireChangeable(context, deployment, local, parsed)
     if (command === 'down' && parsed.operands.length === 0) deployment.revisions.noteRemoval()
     if (command === 'down' || command === 'stop') await deployment.jobs.stopRuns(local.services, command === 'down')
-    if (!creatingCommands.includes(command)) return runCompose()
+    if (!creatingCommands.includes(command)) {
+      const status = await runCompose()
+      if (status === 0 && command === 'down' && (isSet(parsed, 'volumes') || isSet(parsed, 'v')))
+        discardBackups(deployment.state.record, parsed.operands.length === 0 ? undefined : local.services)
+      return status
+    }
     const placed = await placeAndAnnounce(context, deployment, local, parsed)
     // A command that stays attached to containers must not keep the lock.
     if (staysAttached(parsed)) return placed

@@ -1,10 +1,11 @@
 /**
  * `docker rollcall forget PROJECT [SERVICE...]`: deletes the records of where services and their data were. Touches no container and no
- * data. The next `up` looks for the data on every host again.
+ * data. The next `up` looks for the data on every host again, and `prune` may delete their backups.
  */
 
 import { posix } from 'node:path'
 import type { Cluster } from '../../engine/cluster.ts'
+import { discardBackups } from '../../model/backups/removed-backups.ts'
 import { PluginError } from '../../model/errors.ts'
 import { composeIdentity } from '../../model/labels.ts'
 import { union } from '../../model/lists.ts'
@@ -36,6 +37,7 @@ export async function forget(
       )
     }
     await forgetVanishedDirectories(resources, record)
+    discardBackups(record, named.length > 0 ? named : undefined)
     for (const name of named.length > 0 ? named : known) {
       const { volumes = [], paths = {} } = record.services[name] ?? {}
       for (const volume of volumes)

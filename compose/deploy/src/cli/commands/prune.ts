@@ -1,6 +1,7 @@
 /** `docker rollcall prune`: lists old images, data and backups, and deletes them after a confirmation. No project stays locked during the question. */
 import { print } from 'registrator/print'
 import type { Cluster } from '../../engine/cluster.ts'
+import type { Host } from '../../engine/hosts.ts'
 import { sizeText } from '../../model/data-places.ts'
 import { PluginError } from '../../model/errors.ts'
 import { union } from '../../model/lists.ts'
@@ -40,11 +41,12 @@ export async function prune(cluster: Cluster, args: string[], resources = resour
       404,
       `there is no project ${JSON.stringify(operands[0])}. The projects are: ${projects.join(', ') || 'none'}.`,
     )
-  const { items, isComplete } = await findItems(
+  const { items, notes, isComplete } = await findItems(
     resources,
     operands.length > 0 ? operands : projects,
     flags.has('images'),
   )
+  for (const note of notes) print(note)
   if (items.length > 0) print(describeItems(items))
   else if (isComplete) print('There is nothing to delete.')
   if (items.length === 0 || flags.has('dry-run')) return Number(!isComplete)
@@ -76,21 +78,32 @@ async function findItems(
   resources: Resources,
   projects: readonly string[],
   isOnlyImages: boolean,
-): Promise<{ items: Item[]; isComplete: boolean }> {
+): Promise<{ items: Item[]; notes: string[]; isComplete: boolean }> {
   const items: Item[] = []
+  const notes: string[] = []
   const oldImages: OldImage[] = []
-  const isComplete = await inEachProject(resources, projects, async (project, { images, searches }, recovery) => {
-    oldImages.push(...images)
-    for (const [host, search] of isOnlyImages ? [] : searches)
+  const isComplete = await inEachProject(resources, projects, async (project, prunable, recovery) => {
+    oldImages.push(...prunable.images)
+    if (isOnlyImages) return
+    for (const each of prunable.repositories)
+      if (each.verdict === 'kept') notes.push(`Keeping ${each.path} on ${each.host.name}, because ${each.reason}`)
+    for (const [host, search] of prunable.searches)
       for (const leftover of await recovery.call(host, 'listLeftovers', search))
-        items.push({ ...leftover, projects: [project], host: host.name })
+        if (leftover.kind !== 'repository' || unneededSnapshots(prunable, host, leftover.name))
+          items.push({ ...leftover, projects: [project], host: host.name })
   })
   for (const [name, found] of Map.groupBy(oldImages, (image) => image.name)) {
     const { projects: users, copies } = found[0] as OldImage
     if (found.length === users.length)
       for (const { host, size } of copies) items.push({ projects: users, kind: 'image', host: host.name, name, size })
   }
-  return { items, isComplete }
+  return { items, notes, isComplete }
+}
+
+/** Undefined if the repository must stay. */
+function unneededSnapshots({ repositories }: Prunable, host: Host, path: string): string[] | undefined {
+  const repository = repositories.find((each) => each.host === host && each.path === path)
+  return repository?.verdict === 'unneeded' ? repository.snapshotIds : undefined
 }
 
 function describeItems(items: readonly Item[]): string {
@@ -117,13 +130,16 @@ function deleteItems(resources: Resources, items: readonly Item[]): Promise<bool
   return inEachProject(
     resources,
     union(...items.map(({ projects }) => projects)),
-    async (project, { images, searches }, recovery) => {
+    async (project, prunable, recovery) => {
+      const { images, searches } = prunable
       const own = items.filter(({ projects }) => projects.includes(project))
       for (const image of images.filter(({ name }) => own.some((item) => item.name === name)))
         if (await releaseOldImage(resources, project, image)) print(`Deleted the image ${image.name}`)
       for (const [host, search] of searches)
-        for (const { name } of own.filter((item) => item.kind !== 'image' && item.host === host.name)) {
-          const isDeleted = await recovery.call(host, 'removeLeftover', search, name)
+        for (const { kind, name } of own.filter((item) => item.kind !== 'image' && item.host === host.name)) {
+          const snapshotIds = unneededSnapshots(prunable, host, name)
+          const isUnneeded = kind !== 'repository' || snapshotIds !== undefined
+          const isDeleted = isUnneeded && (await recovery.call(host, 'removeLeftover', search, name, snapshotIds))
           print(
             isDeleted
               ? `Deleted ${name} on ${host.name}`

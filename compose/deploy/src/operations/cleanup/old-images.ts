@@ -27,7 +27,7 @@ export async function oldImagesOf(
   wanted: readonly string[] = [],
 ): Promise<OldImage[]> {
   const { registry, images } = resources
-  const { name: project, containers, otherContainers } = deployment.state
+  const { name: project, record, containers, otherContainers } = deployment.state
   const { revisions } = await readRevisions(registry, project)
   const inRevisions = revisions.flatMap(({ services }) => Object.values(services).flatMap((entry) => entry.images))
   const candidates = [...(await new ImageRecords(registry).list())].flatMap(([name, { projects, hosts }]) => {
@@ -40,7 +40,9 @@ export async function oldImagesOf(
     )
     return hashes.some((hash) => inRevisions.includes(hash)) ? [] : { name, hashes }
   })
-  const inBackups = candidates.length > 0 ? await backedUpImages(resources, deployment) : []
+  // `up` has just recorded any backups. Before `prune`, the registry may have lost that record.
+  const mayHaveBackups = wanted.length === 0 || record.backups !== undefined || record.backupEpoch !== undefined
+  const inBackups = candidates.length > 0 && mayHaveBackups ? await backedUpImages(resources, deployment) : []
   const usedIds = [...containers.map(({ container }) => container), ...otherContainers.map(({ value }) => value)].map(
     ({ ImageID }) => ImageID,
   )
@@ -90,7 +92,6 @@ export async function releaseOldImage(
 async function backedUpImages(resources: Resources, deployment: LockedProject): Promise<string[]> {
   const { state, recovery } = deployment
   const { name: project, record } = state
-  if (record.backups === undefined && record.backupEpoch === undefined) return []
   const { backups, faults } = await listBackups(resources, recovery, { project, record })
   if (faults.length > 0) throw new Refusal(`cannot tell which images the backups need: ${faults[0]}`)
   const versions = new ServiceVersions(resources, deployment)

@@ -10,10 +10,13 @@ import { readRevisions } from '../../store/revision-records.ts'
 import type { LockedProject } from '../projects/locked-project.ts'
 import type { ProjectState } from '../projects/project-state.ts'
 import { type OldImage, oldImagesOf } from './old-images.ts'
+import { type JudgedRepository, judgeRepositories } from './repositories.ts'
 
 export interface Prunable {
   images: OldImage[]
   searches: Map<Host, LeftoverSearch>
+  /** Empty while the project is deployed. Of the repositories that a search finds, only the `unneeded` may be deleted. */
+  repositories: JudgedRepository[]
 }
 
 /** @throws Refusal unless all hosts are reachable */
@@ -26,15 +29,18 @@ export async function prunableOf(resources: Resources, deployment: LockedProject
   const hasData = Object.values(record.services).some(
     (service) =>
       Object.values(service.paths).flat().length > 0 ||
-      service.volumes.some((name) => Object.keys(volumes.get(name)?.hosts ?? {}).length > 0),
+      service.volumes.some(
+        (name) => volumes.faults.has(name) || Object.keys(volumes.get(name)?.hosts ?? {}).length > 0,
+      ),
   )
-  const isRemoved = !isDeployed && !hasData
+  const repositories = isDeployed ? [] : await judgeRepositories(resources, deployment, volumes, hasData)
+  const isRemoved = !isDeployed && !hasData && repositories.every(({ verdict }) => verdict === 'unneeded')
   const searches = (await recovery.knowingJobs()).map((host): [Host, LeftoverSearch] => [
     host,
     {
       project,
       paths: dataPathsOn(state, host),
-      includesRepositories: isRemoved,
+      includesRepositories: repositories.some((each) => each.host === host && each.verdict === 'unneeded'),
       modes: dataModesOn(project, record, host.name),
     },
   ])
@@ -45,7 +51,7 @@ export async function prunableOf(resources: Resources, deployment: LockedProject
           deployment.warn(`project ${project} keeps its images: ${messageOf(error)}`),
         )
       : []
-  return { images: images ?? [], searches: new Map(searches) }
+  return { images: images ?? [], searches: new Map(searches), repositories }
 }
 
 export const unreachableHost = (name: string): Refusal =>
