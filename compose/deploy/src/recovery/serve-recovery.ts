@@ -56,6 +56,7 @@ import {
   repositoryAt,
   requireSettings,
   snapshotsIn,
+  testLocks,
 } from './repositories.ts'
 import type { RestServer } from './rest-server.ts'
 import { type DownloadedItem, onlyEntryOf, RestoredData } from './restored-data.ts'
@@ -138,6 +139,7 @@ function planOperations(context: RecoveryContext, process: ProcessControl) {
       await restic.prepare(furtherRepository(files, target, indexName, knownHosts))
       return fs.readFileSync(knownHosts, 'utf8')
     },
+    testLocks: (target: FurtherTarget) => testLocks(context, target),
     /** Writes nothing to the target. @returns the server's keys, and the number of repositories in the target's index */
     async testReadOnlyTarget(target: FurtherTarget): Promise<{ knownHosts: string; count: number }> {
       const knownHosts = files.writeText('ssh/new-host', '')
