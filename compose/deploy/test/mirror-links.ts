@@ -1,6 +1,6 @@
-/** Connects owners to the mirrors of their standbys in memory. TLS runs as in the product. */
+/** Connects one port of the recovery processes in memory, such as that of the mirrors. TLS runs as in the product. */
 import { type Duplex, duplexPair } from 'node:stream'
-import type { MirrorNetwork } from '../src/recovery/mirror/round-protocol.ts'
+import type { PeerNetwork } from '../src/recovery/peer-connections.ts'
 
 export class MirrorLinks {
   /** What the owners have sent. */
@@ -10,7 +10,7 @@ export class MirrorLinks {
   readonly #listeners = new Map<string, (socket: Duplex) => void>()
   readonly #links = new Set<{ addresses: string[]; end(): void }>()
 
-  networkOf(own: string): MirrorNetwork {
+  networkOf(own: string): PeerNetwork {
     return {
       listen: async (accept) => void this.#listeners.set(own, accept),
       connect: (address) => this.#connect(own, address),

@@ -6,7 +6,7 @@ import type { Helper } from '../helper/helper-container.ts'
 import type { FailoverFiles } from './failover/failover-files.ts'
 import type { Fences } from './failover/fence.ts'
 import type { OpenHeartbeatLink } from './failover/heartbeats.ts'
-import type { MirrorNetwork } from './mirror/round-protocol.ts'
+import type { PeerNetwork } from './peer-connections.ts'
 import type { RecoveryFiles } from './recovery-files.ts'
 import type { StartRestServer } from './rest-server.ts'
 import type { Restic } from './restic.ts'
@@ -38,7 +38,8 @@ export interface RecoveryContext extends HostContext {
   files: RecoveryFiles
   restic: Restic
   startRestServer: StartRestServer
-  mirrorNetwork: MirrorNetwork
+  mirrorNetwork: PeerNetwork
+  historyNetwork: PeerNetwork
   /** Starts `compose/image/thaw` outside this container. */
   startThawGuard(): Promise<Helper>
   /** The bytes that may still be written to the file system of a path in this container. */

@@ -9,12 +9,14 @@ import { type CallRequest, dispatch, exchange, type Result, resultOf } from '../
 import { Channel, ChannelClosed } from '../helper/channel.ts'
 import type { BackupOutcome } from './backups/backup-runs.ts'
 import type { RecoveryContext } from './context.ts'
+import type { PassOutcome } from './histories/held-histories.ts'
 import type { RecoveryFiles } from './recovery-files.ts'
 
 export interface ControlRequests {
   backUpNow(names: readonly string[], isForStandby: boolean): Promise<Record<string, BackupOutcome>>
   backUpBeforeUpdate(project: string): Promise<string[]>
   awaitUploads(project: string): Promise<void>
+  passHistories(project: string): Promise<PassOutcome[]>
   transferProgress(): Promise<string>
   dropCopies(): Promise<void>
   reload(): Promise<void>

@@ -26,10 +26,12 @@ import { askProcess, serveControl } from './control.ts'
 import { FailoverFiles } from './failover/failover-files.ts'
 import { kernelFences } from './failover/fence.ts'
 import { openHeartbeatLink } from './failover/heartbeats.ts'
+import { historyPort } from './histories/history-protocol.ts'
 import { withHostLock } from './host-lock.ts'
 import { connectToAgent } from './local-agent.ts'
-import { privateMirrorNetwork } from './mirror/round-protocol.ts'
+import { mirrorPort } from './mirror/round-protocol.ts'
 import { removeAllMirrors } from './mirror/standby-data.ts'
+import { privatePeerNetwork } from './peer-connections.ts'
 import { usableSpace } from './programs.ts'
 import { removeRecoveryContainer, startRecoveryContainer, thawGuardName } from './recovery-container.ts'
 import { pathBelow, RecoveryFiles } from './recovery-files.ts'
@@ -133,8 +135,11 @@ function dataContextOf(common: HostContext, files: RecoveryFiles, isWorker: bool
     return startHelper(own, id)
   }
   const restic = new ResticProgram(isWorker ? { cache: `${files.directory}/cache`, isBackground: true } : {})
-  const mirrorNetwork = privateMirrorNetwork(address)
-  return { ...common, address, root, files, restic, startRestServer, mirrorNetwork, startThawGuard, usableSpace }
+  const networks = {
+    mirrorNetwork: privatePeerNetwork(address, mirrorPort),
+    historyNetwork: privatePeerNetwork(address, historyPort),
+  }
+  return { ...common, address, root, files, restic, startRestServer, ...networks, startThawGuard, usableSpace }
 }
 
 main().then(

@@ -25,6 +25,7 @@ const dataSet = { project: name, service: name, dataHost: name, epoch: z.number(
 const planSchema = z.object({
   jobs: z.array(z.object({ ...dataSet, interval: z.number().check(z.positive()), pauseMax: z.number() })),
   received: z.array(z.object({ ...dataSet, credential: z.optional(text) })),
+  held: z.optional(z.array(z.object(dataSet))),
 })
 const networksSchema = z.object({ networks: z.array(z.object({ Name: text })) })
 const settingsSchema = z.object({
@@ -74,7 +75,8 @@ export class RecoveryFiles {
   }
 
   savePlan(project: string, plan: RecoveryPlan): void {
-    this.writeOrRemove(planFile(project), plan.jobs.length + plan.received.length > 0 ? plan : undefined)
+    const { jobs, received, held = [] } = plan
+    this.writeOrRemove(planFile(project), jobs.length + received.length + held.length > 0 ? plan : undefined)
   }
 
   /** Outlasts the plan, as the repositories do. @throws Refusal if the file is damaged or has a newer format */

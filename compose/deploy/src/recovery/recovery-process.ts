@@ -46,6 +46,7 @@ export class RecoveryProcess {
       backUpNow: (names, isForStandby) => reported(call('backUpNow', names, isForStandby)),
       backUpBeforeUpdate: (project) => call('backUpBeforeUpdate', project),
       awaitUploads: (project) => call('awaitUploads', project),
+      passHistories: (project) => reported(call('passHistories', project)),
       dropCopies: () => this.#callWorker('dropCopies'),
       transferProgress: () => this.#callWorker('transferProgress'),
     }

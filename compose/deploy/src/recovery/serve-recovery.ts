@@ -201,6 +201,8 @@ function planOperations(context: RecoveryContext, process: ProcessControl) {
       askProcess(context, 'backUpNow', sets.map(repositoryNameOf), isForStandby),
     backUpBeforeUpdate: (project: string) => askProcess(context, 'backUpBeforeUpdate', project),
     awaitUploads: (project: string) => askProcess(context, 'awaitUploads', project),
+    /** Passes the project's repositories that this host no longer receives on to their receivers. */
+    passHistories: (project: string) => askProcess(context, 'passHistories', project),
     /** What a takeover on this host would find in the mirror of the project's unit with the data. */
     mirrorMoment: (project: string) => new Mirror(context, project).moment ?? null,
     /** Lets the rounds of this host continue with the directories that are now behind the mounts. */

@@ -10,12 +10,16 @@ import type { Millis } from 'registry/model'
 import { replacedPrefix } from 'registry/replaced-containers'
 import { type EmptyDirectory, emptyDirectoriesOf, restoreOwners } from '../helper/moves/empty-directories.ts'
 import type { BackupChange } from '../model/backups/recovery-plan.ts'
+import { messageOf } from '../model/errors.ts'
 import { SerialQueues } from '../model/serial-queues.ts'
 import type { BackupOutcome } from './backups/backup-runs.ts'
 import { Scheduler } from './backups/scheduler.ts'
 import { StandbyBackups } from './backups/standby-backups.ts'
 import type { RecoveryContext } from './context.ts'
 import { Freezer, thawLeftovers } from './freezer.ts'
+import { HeldHistories, type PassOutcome } from './histories/held-histories.ts'
+import { removePassedRepositories } from './histories/history-pass.ts'
+import { IncomingHistories } from './histories/incoming-histories.ts'
 import { type HostSurvey, type SurveyRequest, surveyHost, unmountedShares } from './host-survey.ts'
 import { ScheduledJobs } from './jobs/scheduled-jobs.ts'
 import { sharingClient, type WithAgent } from './local-agent.ts'
@@ -39,6 +43,8 @@ export class RecoveryWorker {
   readonly #context: RecoveryContext
   readonly #stagings: Stagings
   readonly #scheduler: Scheduler
+  readonly #heldHistories: HeldHistories
+  readonly #incomingHistories: IncomingHistories
   readonly #freezer: Freezer
   readonly #standby: StandbyData
   /** By project. */
@@ -55,6 +61,13 @@ export class RecoveryWorker {
     this.#freezer = new Freezer(context)
     this.#stagings = new Stagings(context, this.#freezer)
     this.#scheduler = new Scheduler(context, this.#stagings)
+    const { upkeep } = this.#scheduler
+    this.#heldHistories = new HeldHistories(context, upkeep, () => this.#scheduler.reload())
+    this.#incomingHistories = new IncomingHistories(context, {
+      // The plans of an abandoned host are out of date.
+      received: () => (this.#standing === 'abandoned' ? [] : upkeep.received),
+      refuses: (project) => upkeep.refuses(project),
+    })
     this.#standby = new StandbyData(context, new StandbyBackups(context, (job) => this.#scheduler.upkeep.damageOf(job)))
     this.#withAgent = sharingClient(connect)
     this.#jobs = new ScheduledJobs(context, this.#withAgent)
@@ -73,6 +86,7 @@ export class RecoveryWorker {
     let index = 0
     return Promise.all([
       this.#scheduler.upkeep.removeStaleLocks(),
+      removePassedRepositories(context).catch((error) => context.log('warn', messageOf(error))),
       repeat(context, 'receive backups', 1000, () => this.receive()),
       repeat(context, 'start the backups', 5000, async () => void this.startDue()),
       repeat(context, 'run the scheduled jobs', 2000, async () => this.#jobs.startSteps()),
@@ -85,12 +99,20 @@ export class RecoveryWorker {
     ])
   }
 
-  reload(changes: readonly BackupChange[]): Promise<void> {
-    return this.#scheduler.reload(changes)
+  async reload(changes: readonly BackupChange[]): Promise<void> {
+    // The scheduler takes on the new roles before it first waits, and no pass may outlast its role.
+    const reloading = this.#scheduler.reload(changes)
+    // `receive` reports a failure.
+    await Promise.all([reloading, this.#followHistories().catch(() => {})])
   }
 
-  receive(): Promise<void> {
-    return this.#scheduler.upkeep.serve()
+  async receive(): Promise<void> {
+    await this.#scheduler.upkeep.serve()
+    await this.#followHistories()
+  }
+
+  passHistories(project: string): Promise<PassOutcome[]> {
+    return this.#heldHistories.passNow(project)
   }
 
   backUpNow(names: readonly string[], isForStandby: boolean): Promise<Record<string, BackupOutcome>> {
@@ -106,7 +128,7 @@ export class RecoveryWorker {
   }
 
   transferProgress(): string {
-    return transferProgress()
+    return transferProgress() || this.#heldHistories.progress
   }
 
   trimLinks(): Promise<void> {
@@ -205,7 +227,9 @@ export class RecoveryWorker {
 
   async startDue(): Promise<void> {
     const isWaiting = this.#standing === 'unknown' && Math.abs(this.#context.now() - this.#startedAt) < clusterTimeout
-    if (!isWaiting && this.#standing !== 'abandoned') await this.#scheduler.startDue()
+    if (isWaiting || this.#standing === 'abandoned') return
+    await this.#scheduler.startDue()
+    await this.#heldHistories.startDue()
   }
 
   async runJobs(): Promise<void> {
@@ -213,7 +237,10 @@ export class RecoveryWorker {
   }
 
   reports(): BackupReport[] {
-    return this.#scheduler.reports()
+    return this.#scheduler.reports().map((report) => {
+      const notices = report.kind === 'history' ? this.#heldHistories.noticesOf(report) : []
+      return notices.length > 0 ? { ...report, notices: [...notices, ...(report.notices ?? [])] } : report
+    })
   }
 
   /** The agent may have lost the registration, so each report begins by looking. */
@@ -252,5 +279,10 @@ export class RecoveryWorker {
     }
     this.#standing = checks.some(({ CheckID }) => CheckID === abandonedCheckId) ? 'abandoned' : 'member'
     return nextIndex(before, index)
+  }
+
+  async #followHistories(): Promise<void> {
+    this.#heldHistories.follow()
+    await this.#incomingHistories.follow()
   }
 }

@@ -47,7 +47,7 @@ export async function drain(cluster: Cluster, args: string[], resources = resour
   )
   if (senders.length > 0)
     cluster.log(
-      `${name} keeps the backups of ${listOf(senders)} that it has received. New backups go to another host if there is one.`,
+      `${name} keeps the backups of ${listOf(senders)} that it has received until another host has them. If there is such a host, it gets the new backups, and the earlier backups after an hour or at "docker rollcall protect".`,
     )
   const owners = [...records].flatMap(([project, { failovers = {} }]) =>
     Object.values(failovers).some(({ hosts }) => name in hosts) ? project : [],

@@ -1,4 +1,7 @@
-/** `docker rollcall protect [PROJECT]`: chooses and prepares the standbys and the hosts of scheduled jobs again, from the running containers. Changes no container. */
+/**
+ * `docker rollcall protect [PROJECT]`: chooses and prepares the standbys and the hosts of scheduled jobs again, from the running containers,
+ * and brings all earlier backups to their receivers. Changes no container.
+ */
 import { print } from 'registrator/print'
 import type { Cluster } from '../../engine/cluster.ts'
 import { messageOf } from '../../model/errors.ts'
@@ -10,29 +13,35 @@ import { listJobs } from '../../store/job-records.ts'
 import { parseOperands, UsageError } from '../command-line.ts'
 import { acceptData } from './accept-data.ts'
 import { requireProject } from './backup.ts'
+import { passHistories, rewriteBackupPlans } from './pass-histories.ts'
 
-/** Exits with status 1 if a project lacks a standby or backups that it asks for. */
+/** Exits with status 1 if a project lacks a standby or backups that it asks for, or if a history cannot reach its receiver. */
 export async function protect(cluster: Cluster, args: string[], resources = resourcesOf(cluster)): Promise<number> {
   const { operands, flags } = parseOperands('protect', args, ['accept-data'])
   if (flags.has('accept-data')) return acceptData(resources, operands)
   if (operands.length > 1) throw new UsageError('protect takes at most the name of one project')
   for (const project of operands) await requireProject(resources, project)
   const results = await protectProjects(resources, operands[0])
-  if (results.length === 0)
+  const passes = await passHistories(resources, { project: operands[0] })
+  if (results.length + passes.length === 0)
     print(
       'There is no failover to set up. Add "x-rollcall: {failover: true}" to the Compose file, and run "docker rollcall compose up -d".',
     )
-  return Number(results.includes(false))
+  return Number([...results, ...passes].includes(false))
 }
 
-/** Also gives new hosts the notification settings. A failure affects only its own project. @returns for each project with failover or scheduled jobs, whether it has all its standbys */
+/** Also gives new hosts the notification settings, and finds the hosts that hold earlier backups. A failure affects only its own project. @returns for each project with failover or scheduled jobs, whether it has all its standbys */
 export async function protectProjects(resources: Resources, onlyProject?: string): Promise<boolean[]> {
   const results: boolean[] = []
   await spreadNotifySettings(resources).catch((error) =>
     resources.log(`Warning: cannot copy the notification settings: ${messageOf(error)}`),
   )
-  for (const [project, { failovers, scheduledJobs }] of await resources.records.projects()) {
-    if (!(failovers || scheduledJobs) || (onlyProject ?? project) !== project) continue
+  for (const [project, { failovers, scheduledJobs, backups }] of await resources.records.projects()) {
+    if ((onlyProject ?? project) !== project) continue
+    if (!(failovers || scheduledJobs)) {
+      if (backups && !(await rewriteBackupPlans(resources, project))) results.push(false)
+      continue
+    }
     try {
       const deployment = await beginDeployment(resources, project)
       deployment.backups.rewritePlans()

@@ -8,7 +8,12 @@ import type { Host } from '../../engine/hosts.ts'
 import { restoredWith } from '../../model/backups/backed-up-containers.ts'
 import { backupPolicyOf } from '../../model/backups/backup-policy.ts'
 import type { BackupAssignment } from '../../model/backups/backup-records.ts'
-import { type RecoveryPlan, readableTargets, repositoryNameOf } from '../../model/backups/recovery-plan.ts'
+import {
+  type HeldBackup,
+  type RecoveryPlan,
+  readableTargets,
+  repositoryNameOf,
+} from '../../model/backups/recovery-plan.ts'
 import type { Completed } from '../../model/completed-step.ts'
 import { messageOf, Refusal } from '../../model/errors.ts'
 import { failoverBackups, settingsKey } from '../../model/failover/project-settings.ts'
@@ -80,7 +85,7 @@ export class ProjectBackups {
     record.backupEpoch = Math.max(highestEpoch, highestEpochOf(record))
   }
 
-  /** Repairs the plans and settings that a host has lost. */
+  /** Repairs the plans and settings that a host has lost, and looks for histories on all hosts. */
   rewritePlans(): void {
     this.#rewritesPlans = true
   }
@@ -202,18 +207,23 @@ export class ProjectBackups {
       standbys.spareHosts,
     )
     for (const name of involved) hashes[name] ??= ''
-    const outdated = resources.hosts.all.flatMap((host) => {
+    if (this.#rewritesPlans) for (const { name } of await this.#unrecordedHolders()) hashes[name] = ''
+    const planned = resources.hosts.all.flatMap((host) => {
       if (!(host.name in hashes) || state.unobservedHosts.includes(host.name)) return []
+      const isInvolved = involved.includes(host.name)
       const plan = this.#planOf(host, data)
       const hash = planHashOf([
         plan,
         version,
         assignments.map((each) => each.receiver?.name === host.name && each.hash),
+        ...(isInvolved ? [] : ['only holds']),
       ])
-      const isRunning = hasRecoveryProcess(state, host)
-      return hash === hashes[host.name] && isRunning && !this.#rewritesPlans ? [] : { host, plan, hash }
+      const isCurrent = hash === hashes[host.name] && hasRecoveryProcess(state, host) && !this.#rewritesPlans
+      return { host, plan, hash, isInvolved, isCurrent }
     })
-    if (outdated.length === 0) return
+    if (planned.every(({ isCurrent }) => isCurrent)) return
+    // A former receiver may have passed its histories on since the last deployment.
+    const outdated = planned.filter(({ isCurrent, isInvolved }) => !isCurrent || !isInvolved)
     // `down` must find the plans, even if this process dies.
     await this.#deployment.save()
     for (const { host } of outdated) (await recovery.clientOf(host).catch(() => undefined))?.prepare()
@@ -232,11 +242,12 @@ export class ProjectBackups {
     for (const { plan } of outdated) await this.#addCredentials(plan, data)
     const names = containersOf(state).flatMap(({ container }) => Object.keys(container.NetworkSettings?.Networks ?? {}))
     const networks = await resources.networks.requestsOf(names)
-    const writes = outdated.map(async ({ host, plan, hash }) => {
-      const isInvolved = involved.includes(host.name)
-      if (isInvolved && settings) await recovery.call(host, 'writeSettings', settings)
+    const writes = outdated.map(async ({ host, plan, hash, isInvolved }) => {
+      if (!isInvolved) plan.held = await this.#presentOn(host, plan.held ?? [])
+      const hasPlan = isInvolved || Boolean(plan.held?.length)
+      if (hasPlan && settings) await recovery.call(host, 'writeSettings', settings)
       await recovery.call(host, 'applyPlan', state.name, plan, plan.received.length > 0 ? networks : [])
-      if (!isInvolved) delete hashes[host.name]
+      if (!hasPlan) delete hashes[host.name]
       else
         hashes[host.name] =
           plan.received.every(({ credential }) => credential) && this.failures.length === 0 ? hash : ''
@@ -259,9 +270,35 @@ export class ProjectBackups {
     const received = Object.values(record.backups ?? {}).flatMap(({ service, dataHost, epoch, receiver }) =>
       receiver?.name === host.name ? { project, service, dataHost, epoch } : [],
     )
+    const held = Object.values(record.backups ?? {}).flatMap(({ service, dataHost, epoch, host: sender, receiver }) =>
+      sender === host.name || receiver?.name === host.name ? [] : { project, service, dataHost, epoch, receiver },
+    )
     const services = union(Object.values(record.backups ?? {}).map(({ service }) => service)).sort()
     const adoptedDirectory = record.adoptedDirectories[host.name]
-    return { jobs, received, services, adoptedDirectory, keepFor: record.keepBackups }
+    return { jobs, received, ...(held.length > 0 && { held }), services, adoptedDirectory, keepFor: record.keepBackups }
+  }
+
+  /** The hosts that have a repository of a service with backups, although the record does not name them. */
+  async #unrecordedHolders(): Promise<Host[]> {
+    const { recovery, state } = this.#deployment
+    const { recoveryHosts = {} } = state.record
+    const others = (await recovery.knowingMirrors()).filter(({ name }) => !(name in recoveryHosts))
+    const searches = others.map(async (host) => {
+      const present = await this.#presentOn(host, this.#planOf(host, []).held ?? []).catch((error) => {
+        this.#deployment.warn(`cannot look for earlier backups: ${messageOf(error)}`)
+        return []
+      })
+      return present.length > 0 ? [host] : []
+    })
+    return (await Promise.all(searches)).flat()
+  }
+
+  /** The histories that the host has. Release 0.8.0 could not pass them on. */
+  async #presentOn(host: Host, sets: readonly HeldBackup[]): Promise<HeldBackup[]> {
+    const { recovery, state } = this.#deployment
+    if (sets.length === 0 || !(await recovery.knowingMirrors()).includes(host)) return []
+    const names = (await recovery.call(host, 'repositories', state.name)).map(repositoryNameOf)
+    return sets.filter((set) => names.includes(repositoryNameOf(set)))
   }
 
   /** Adds what only the senders know. */

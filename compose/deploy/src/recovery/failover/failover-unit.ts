@@ -4,7 +4,7 @@ import { type Client, textOf } from 'registry/client'
 import type { Index, Millis } from 'registry/model'
 import { type MirrorState, type Ownership, ownershipKey, ownershipText, parseOwnership } from 'registry/ownership'
 import { removePlaceholders } from '../../engine/placeholders.ts'
-import { type BackupChange, repositoryNameOf } from '../../model/backups/recovery-plan.ts'
+import { type BackupChange, type BackupJob, repositoryNameOf } from '../../model/backups/recovery-plan.ts'
 import { type FailoverPlan, type Peer, unitNameOf } from '../../model/failover/failover-plan.ts'
 import { votersMin } from '../../model/failover/failover-policy.ts'
 import {
@@ -126,25 +126,27 @@ export class FailoverUnit {
 
   /** Empty until the owner or the standby has changed. */
   get backups(): BackupChange[] {
-    const { data, id, project } = this.plan
+    const { data, id, project, peers } = this.plan
     const { swaps, isActive, containerIds, hasOtherStandby } = this.#state
     const { current, isOwner } = this.machine
     const peer = this.#peer
     if (data === undefined || (swaps === 0 && !hasOtherStandby)) return []
     if (current !== undefined && current.plan !== id && !isOwner) return []
     const backsUp = isActive && containerIds.length > 0 && !current?.isStarting
-    const receiver = peer && { name: peer.name, address: peer.address }
+    const receives = !isOwner && !this.#isSpare
+    const standby = isOwner ? peer : peers.find(({ name }) => name === current?.standby)
+    const addressOf = (host: Peer | undefined): BackupJob['receiver'] =>
+      host && { name: host.name, address: host.address }
     return data.jobs.map((job, at) => {
       const { service, isNew, secretEpoch = job.epoch } = job
       const epoch = job.epoch + swaps
+      const set = { project, service, dataHost: '', epoch }
       return {
         project,
         service,
-        jobs: backsUp ? [{ ...job, epoch, receiver, isNew: isNew && swaps === 0, secretEpoch }] : [],
-        received:
-          isOwner || this.#isSpare
-            ? []
-            : [{ project, service, dataHost: '', epoch, credential: peer?.credentials[at] }],
+        jobs: backsUp ? [{ ...job, epoch, receiver: addressOf(peer), isNew: isNew && swaps === 0, secretEpoch }] : [],
+        received: receives ? [{ ...set, credential: peer?.credentials[at] }] : [],
+        held: receives ? [] : [{ ...set, receiver: addressOf(standby) }],
       }
     })
   }

@@ -4,11 +4,10 @@
  * The two hosts may be of different releases, so never change a released operation.
  */
 import { createHmac } from 'node:crypto'
-import { once } from 'node:events'
-import net from 'node:net'
 import type { Duplex } from 'node:stream'
-import tls from 'node:tls'
+import type { TLSSocket } from 'node:tls'
 import type { Millis } from 'registry/model'
+import { acceptWithKey, connectWithKey } from '../peer-connections.ts'
 import type { BlockSums } from '../trees/block-sums.ts'
 import type { Metadata } from '../trees/tree.ts'
 
@@ -65,23 +64,7 @@ export interface MirrorOperations {
   commit(summary: RoundSummary): Promise<string>
 }
 
-/** Tests connect the hosts in memory. */
-export interface MirrorNetwork {
-  listen(accept: (socket: Duplex) => void): Promise<void>
-  connect(address: string): Duplex
-}
-
-const mirrorPort = 8001
-const handshakeTimeout: Millis = 10_000
-const socketOptions = { noDelay: true, keepAlive: true, keepAliveInitialDelay: 10_000 }
-/** TLS 1.3 would fall back to certificates. */
-const tlsOptions = { ciphers: 'ECDHE-PSK-CHACHA20-POLY1305', maxVersion: 'TLSv1.2' } as const
-
-export const privateMirrorNetwork = (ownAddress: string): MirrorNetwork => ({
-  listen: async (accept) =>
-    void (await once(net.createServer(socketOptions, accept).listen(mirrorPort, ownAddress), 'listening')),
-  connect: (host) => net.connect({ ...socketOptions, host, port: mirrorPort }),
-})
+export const mirrorPort = 8001
 
 /** OpenSSL limits the length of an identity. */
 const identityOf = (secret: string, { project, plan, epoch, owner }: RoundSender): string =>
@@ -89,13 +72,8 @@ const identityOf = (secret: string, { project, plan, epoch, owner }: RoundSender
 const keyOf = (secret: string): Buffer => derivedKey(secret, 'mirror')
 const derivedKey = (secret: string, purpose: string): Buffer => createHmac('sha256', secret).update(purpose).digest()
 
-export const secured = (socket: Duplex, secret: string, sender: RoundSender): tls.TLSSocket =>
-  tls.connect({
-    ...tlsOptions,
-    socket,
-    pskCallback: () => ({ psk: keyOf(secret), identity: identityOf(secret, sender) }),
-    checkServerIdentity: () => undefined,
-  })
+export const secured = (socket: Duplex, secret: string, sender: RoundSender): TLSSocket =>
+  connectWithKey(socket, identityOf(secret, sender), keyOf(secret))
 
 /**
  * @param expected the senders that may connect now
@@ -105,19 +83,11 @@ export function authenticating<T extends { secret: string; sender: RoundSender }
   expected: () => readonly T[],
   serve: (socket: Duplex, peer: T) => void,
 ): (socket: Duplex) => void {
-  const peers = new WeakMap<Duplex, T>()
-  const pskCallback = (socket: tls.TLSSocket, identity: string): Buffer | null => {
-    const peer = expected().find(({ secret, sender }) => identityOf(secret, sender) === identity)
-    if (peer) peers.set(socket, peer)
-    return peer ? keyOf(peer.secret) : null
-  }
-  const server = tls.createServer({ ...tlsOptions, handshakeTimeout, pskCallback }, (socket) => {
-    const peer = peers.get(socket)
-    socket.on('error', () => {})
-    // A resumed session has passed no callback.
-    if (peer && expected().includes(peer)) serve(socket, peer)
-    else socket.destroy()
-  })
-  server.on('tlsClientError', (_error, socket) => socket.destroy())
-  return (socket) => void server.emit('connection', socket)
+  return acceptWithKey(
+    (identity) => {
+      const peer = expected().find(({ secret, sender }) => identityOf(secret, sender) === identity)
+      return peer && { peer, key: keyOf(peer.secret) }
+    },
+    (socket, { peer }) => (expected().includes(peer) ? serve(socket, peer) : socket.destroy()),
+  )
 }

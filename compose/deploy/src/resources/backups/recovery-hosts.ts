@@ -46,6 +46,7 @@ const longOperations: Partial<Record<keyof RecoveryOperations, string>> = {
   backUpNow: 'Backing up',
   backUpBeforeUpdate: 'Copying the data',
   awaitUploads: 'Waiting for running backups',
+  passHistories: 'Passing on the earlier backups',
   handOver: 'Handing over',
   download: 'Restoring the data',
   downloadFiles: 'Restoring the files',
