@@ -67,8 +67,19 @@ for (const recording of recoveryRecordings) {
         uploads.map(({ target, at, failure }) => [target, at, failure]),
         ['host2', recovery.bucket.url].map((target) => [target, Date.parse(newest.time), '']),
       )
-      for (const host of ['host2', 'host3'])
-        assert.deepEqual(new Set(bench.processes.get(host)?.worker.reports()), new Set(reportsOf(host)))
+      for (const host of ['host2', 'host3']) {
+        const continued = bench.processes
+          .get(host)
+          ?.worker.reports()
+          .filter(({ kind }) => kind !== 'history')
+        assert.deepEqual(new Set(continued), new Set(reportsOf(host)))
+      }
+    })
+
+    it('have stranded a history on the owner, which the new process holds', () => {
+      const reports = [...bench.processes.values()].flatMap(({ worker }) => worker.reports())
+      const holders = reports.flatMap(({ kind, target }) => (kind === 'history' ? target : []))
+      assert.deepEqual(holders, ['host3'])
     })
 
     it("have a password with which the receiver accepts the sender's uploads", async () => {
