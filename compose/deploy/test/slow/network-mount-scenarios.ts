@@ -28,7 +28,10 @@ const leavesOutInnerMount = (pauseMax: number) => async (bench: FailoverBench) =
   const context = { ...bench.contextOf('host2'), restic: new ResticProgram() }
   const repository = { title: 'disk', url: `${root}/repository`, password: 'password' }
   const job = { ...context.files.plan('shop')!.jobs[0]!, pauseMax }
-  const { services } = await copyMoment(context, new Stagings(context), [job], false)
+  const { services } = await copyMoment(context, new Stagings(context), [job], {
+    isBeforeUpdate: false,
+    nextCounter: () => 1,
+  })
   const { upload, skipped, bytes } = services.get(job) as ServiceCopy
   await context.restic.prepare(repository)
   await context.restic.upload(repository, upload)

@@ -1,13 +1,12 @@
 /** Counts the backups of one project on this host. Only the worker writes the file, which outlasts the project's plan. */
 import * as z from 'zod/mini'
 import { jsonFileIn } from '../../model/backups/recovery-plan.ts'
-import type { Snapshot } from '../../model/backups/snapshots.ts'
-import { union } from '../../model/lists.ts'
 import type { RecoveryFiles } from '../recovery-files.ts'
 
-/** `repositories` have no higher counter. Field names are stored; never rename them. */
-const schema = z.object({ counter: z.int(), repositories: z.array(z.string()) })
-type CounterState = z.infer<typeof schema>
+/** Field names are stored; never rename them. */
+const schema = z.object({ counter: z.int().check(z.lt(Number.MAX_SAFE_INTEGER)) })
+/** Leaves room for a backup each second for 30 years. */
+const raisedMax = Number.MAX_SAFE_INTEGER - 1e9
 
 export class BackupCounter {
   readonly #files: RecoveryFiles
@@ -18,29 +17,27 @@ export class BackupCounter {
     this.#path = jsonFileIn('counters', project)
   }
 
-  /** The counter of the last backup; 0 if there is none. */
+  /** No backup that this host knows has a higher counter; 0 if there is none. */
   get value(): number {
-    return this.#state.counter
+    return this.#files.readIfIntact<z.infer<typeof schema>>(this.#path, schema)?.counter ?? 0
   }
 
   next(): number {
-    const { counter, repositories } = this.#state
-    this.#files.write(this.#path, { counter: counter + 1, repositories })
-    return counter + 1
+    const counter = this.value + 1
+    this.#save(counter)
+    return counter
   }
 
-  /** Lists each repository once, because this host may have lost its counter. */
-  async catchUp(name: string, list: () => Promise<Snapshot[]>): Promise<void> {
-    if (this.#state.repositories.includes(name)) return
-    const counters = (await list()).map(({ counter = 0 }) => counter)
-    const { counter, repositories } = this.#state
-    this.#files.write(this.#path, {
-      counter: Math.max(counter, ...counters),
-      repositories: union(repositories, [name]),
-    })
+  /** Ignores a counter after which this host could not go on counting. @returns whether the value has changed */
+  raiseTo(counters: readonly number[]): boolean {
+    const { value } = this
+    const highest = counters.reduce((max, each) => (each > max && each <= raisedMax ? each : max), value)
+    if (highest > value) this.#save(highest)
+    return highest > value
   }
 
-  get #state(): CounterState {
-    return this.#files.readIfIntact<CounterState>(this.#path, schema) ?? { counter: 0, repositories: [] }
+  #save(counter: number): void {
+    // Release 0.8.0 requires the names of the repositories that it need not list.
+    this.#files.write(this.#path, { counter, repositories: [] })
   }
 }

@@ -3,14 +3,14 @@
 import type { BackupNotice } from 'registry/backup-reports'
 import type { Millis } from 'registry/model'
 import { type BackupJob, repositoryNameOf } from '../../model/backups/recovery-plan.ts'
+import type { Snapshot } from '../../model/backups/snapshots.ts'
 import { messageOf } from '../../model/errors.ts'
-import { union } from '../../model/lists.ts'
 import { SerialQueues } from '../../model/serial-queues.ts'
 import type { RecoveryContext } from '../context.ts'
-import { addToIndex, hasLocalRepository, localRepository, snapshotsIn } from '../repositories.ts'
+import { addToIndex, hasLocalRepository, localRepository } from '../repositories.ts'
 import { NoRoomForCopy, type Stagings } from '../staging.ts'
-import { BackupCounter } from './backup-counter.ts'
 import { uploadNotices } from './backup-notices.ts'
+import type { BackupRanking } from './backup-ranking.ts'
 import type { UploadTask } from './backup-tasks.ts'
 import { copyMoment, type MomentCopy, type ServiceCopy } from './moment-copy.ts'
 import type { TaskHistory } from './task-history.ts'
@@ -52,6 +52,7 @@ const uploadsPerTarget = 2
 export class BackupRuns {
   readonly #context: RecoveryContext
   readonly #history: TaskHistory
+  readonly #ranking: BackupRanking
   readonly #stagings: Stagings
   readonly #queues = new SerialQueues()
   readonly #pending = new Set<PendingUpload>()
@@ -60,9 +61,10 @@ export class BackupRuns {
   /** The target of each running restic. */
   readonly #transfers = new Map<Promise<unknown>, string>()
 
-  constructor(context: RecoveryContext, history: TaskHistory, stagings: Stagings) {
+  constructor(context: RecoveryContext, history: TaskHistory, ranking: BackupRanking, stagings: Stagings) {
     this.#context = context
     this.#history = history
+    this.#ranking = ranking
     this.#stagings = stagings
   }
 
@@ -81,9 +83,7 @@ export class BackupRuns {
   ): BackupRun {
     const startedAt = this.#context.now()
     const outcomes: BackupRun['outcomes'] = {}
-    const openings = new Map(
-      tasks.map((task) => [task, opened.includes(task) ? Promise.resolve(task) : this.#open(task)]),
-    )
+    const openings = new Map(tasks.map((task) => [task, this.#open(task, opened.includes(task))]))
     const copying = this.#usableJobs(openings, due).then((jobs) =>
       this.#queues.run('freezer', async () => {
         const moment = await this.#copy(jobs, due, isBeforeUpdate)
@@ -98,7 +98,7 @@ export class BackupRuns {
       outcomes[name] = outcome
       outcome.failures[task.target] = 'no repository was available'
       const work = async (): Promise<void> => {
-        await openings.get(task)
+        const first = await openings.get(task)
         const { services, separation } = await copying
         const copy = services.get(task.job)
         // This task was to accompany a backup that has failed.
@@ -107,6 +107,7 @@ export class BackupRuns {
         outcome.counter = copy.counter
         Object.assign(outcome, { at: copy.upload.at, bytes: copy.bytes, pause: copy.pause, skipped: copy.skipped })
         await this.#queues.run(task.repositoryKey, () => this.#transfer(task, copy, cancellation.signal))
+        this.#ranking.requireFirst(task, copy, first)
         this.#recordSuccess(task, copy, startedAt, separation)
         outcome.failures[task.target] = ''
       }
@@ -141,8 +142,16 @@ export class BackupRuns {
     return { outcomes, copied, ended }
   }
 
+  /** @returns the backup that ranks first in the repository, if that was listed */
+  async #open(task: UploadTask, isPrepared: boolean): Promise<Snapshot | undefined> {
+    const needsListing = this.#ranking.needsListing(task, isPrepared)
+    if (needsListing) this.#ranking.expectListing(task)
+    if (!isPrepared) await this.#prepare(task)
+    return needsListing ? this.#ranking.list(task) : undefined
+  }
+
   /** Creates the repository if it is missing, and notices if it is not the same as before. */
-  async #open(task: UploadTask): Promise<UploadTask> {
+  async #prepare(task: UploadTask): Promise<void> {
     const { restic, log } = this.#context
     const { repositoryKey, target, isFurtherTarget } = task
     // After a handover, this host has the history, which takes less room on the receiver if both repositories divide files alike.
@@ -161,25 +170,22 @@ export class BackupRuns {
           () => this.#history.note(repositoryKey, { isIndexed: true }),
           (error) => log('warn', `cannot add ${repositoryNameOf(task)} to the index on ${target}: ${messageOf(error)}`),
         )
-    return task
   }
 
-  /** Waits for the first repository that works. A service is not frozen if all of its repositories have failed by then. */
+  /** Waits for the first repository of each service that works. A service is not frozen if all of its repositories fail. */
   async #usableJobs(
-    openings: ReadonlyMap<UploadTask, Promise<UploadTask>>,
+    openings: ReadonlyMap<UploadTask, Promise<unknown>>,
     due: readonly UploadTask[],
   ): Promise<BackupJob[]> {
-    const tasks = new Set(openings.keys())
-    for (const [task, opening] of openings) opening.catch(() => tasks.delete(task))
-    const firstOpen = (some: readonly UploadTask[]): Promise<UploadTask> =>
-      Promise.any(some.flatMap((task) => openings.get(task) ?? []))
-    if (!(await firstOpen(due).catch(() => false))) return []
-    for (const [job, own] of Map.groupBy(tasks, ({ job }) => job))
-      await new BackupCounter(this.#context.files, job.project)
-        .catchUp(repositoryNameOf(job), async () => snapshotsIn(this.#context, (await firstOpen(own)).repository()))
-        // The upload reports a repository that does not work.
-        .catch(() => {})
-    return union([...tasks].map(({ job }) => job))
+    const anyOpens = (tasks: readonly UploadTask[]): Promise<boolean> =>
+      Promise.any(tasks.flatMap((task) => openings.get(task) ?? [])).then(
+        () => true,
+        () => false,
+      )
+    if (!(await anyOpens(due))) return []
+    const jobs: BackupJob[] = []
+    for (const [job, own] of Map.groupBy(openings.keys(), ({ job }) => job)) if (await anyOpens(own)) jobs.push(job)
+    return jobs
   }
 
   /** Never fails. Separate backups are better than none, for example if only the common pause is too long. */
@@ -189,7 +195,10 @@ export class BackupRuns {
     isBeforeUpdate: boolean,
   ): Promise<MomentCopy & { separation: string }> {
     const copy = (some: readonly BackupJob[]): Promise<MomentCopy> =>
-      copyMoment(this.#context, this.#stagings, some, isBeforeUpdate)
+      copyMoment(this.#context, this.#stagings, some, {
+        isBeforeUpdate,
+        nextCounter: () => this.#ranking.nextCounter(some),
+      })
     const reachesHost = due.some(({ isFurtherTarget }) => !isFurtherTarget)
     const moments: MomentCopy[] = []
     let separation = ''

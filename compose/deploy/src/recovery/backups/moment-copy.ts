@@ -18,7 +18,6 @@ import type { RecoveryContext } from '../context.ts'
 import { containersOfService, type DataItem, dataItemsOf, rootOwnerOf, usersOf } from '../data-items.ts'
 import type { Upload } from '../restic.ts'
 import type { StagedBackup, StagedSource, Stagings } from '../staging.ts'
-import { BackupCounter } from './backup-counter.ts'
 import { describeService, type ServiceDescription } from './container-descriptions.ts'
 import { dataIdentityOf } from './data-identities.ts'
 
@@ -58,7 +57,7 @@ export async function copyMoment(
   context: RecoveryContext,
   stagings: Stagings,
   jobs: readonly BackupJob[],
-  isBeforeUpdate: boolean,
+  { isBeforeUpdate, nextCounter }: { isBeforeUpdate: boolean; nextCounter(): number },
 ): Promise<MomentCopy> {
   const { engine, files, root } = context
   const { project } = jobs[0] as BackupJob
@@ -98,7 +97,7 @@ export async function copyMoment(
       if (result.status === 'rejected') throw result.reason
       const shared = {
         rootOwner: await rootOwnerOf(context),
-        counter: new BackupCounter(files, project).next(),
+        counter: nextCounter(),
         isBeforeUpdate,
       }
       for (const each of observations) services.set(each.job, serviceCopyOf(context, result.value, each, shared))

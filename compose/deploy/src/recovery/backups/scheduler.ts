@@ -11,8 +11,10 @@ import type { RecoveryContext } from '../context.ts'
 import type { Stagings } from '../staging.ts'
 import { Upkeep } from '../upkeep/upkeep.ts'
 import { repositoryNotices } from './backup-notices.ts'
+import { BackupRanking } from './backup-ranking.ts'
 import { type BackupOutcome, BackupRuns } from './backup-runs.ts'
-import { type Task, type UploadTask, uploadsOf } from './backup-tasks.ts'
+import { type UploadTask, uploadsOf } from './backup-tasks.ts'
+import { dueRunsOf } from './due-runs.ts'
 import { TaskHistory } from './task-history.ts'
 import { reportOf } from './task-reports.ts'
 
@@ -23,6 +25,7 @@ export class Scheduler {
   readonly upkeep: Upkeep
   readonly #context: RecoveryContext
   readonly #history: TaskHistory
+  readonly #ranking: BackupRanking
   readonly #runs: BackupRuns
   #uploads: UploadTask[] = []
   #changes: readonly BackupChange[] = []
@@ -32,7 +35,8 @@ export class Scheduler {
     this.#context = context
     this.#history = new TaskHistory(context)
     this.upkeep = new Upkeep(context, this.#history)
-    this.#runs = new BackupRuns(context, this.#history, stagings)
+    this.#ranking = new BackupRanking(context, this.#history)
+    this.#runs = new BackupRuns(context, this.#history, this.#ranking, stagings)
   }
 
   /** The projects whose data this host backs up. */
@@ -79,24 +83,15 @@ export class Scheduler {
   /** Starts what is due, the most overdue first. Calls may overlap. @returns when those tasks have ended */
   async startDue(): Promise<void> {
     await this.#probeReceivers()
-    const now = this.#context.now()
-    const dueAt = ({ key, interval, firstDelay }: Task): Millis => this.#history.dueAt(key, interval, firstDelay)
-    const dueOf = <T extends Task>(tasks: readonly T[]): T[] =>
-      tasks.filter((each) => dueAt(each) <= now).sort((a, b) => dueAt(a) - dueAt(b))
-    const started: Promise<unknown>[] = []
     const pending = this.#uploads.filter((task) => this.#runs.isPending(task))
     // A service that went ahead of a slower service would leave their target without a complete moment.
-    const idle = this.#uploads.filter(({ project, target, interval }) =>
-      pending.every((each) => each.project !== project || each.target !== target || each.interval !== interval),
+    const idle = this.#uploads.filter(({ project, target, job }) =>
+      pending.every((each) => each.project !== project || each.target !== target || each.job.interval !== job.interval),
     )
-    for (const [project, due] of Map.groupBy(dueOf(idle), (task) => task.project)) {
-      const own = idle.filter((task) => task.project === project)
-      const interval = Math.min(...due.map((task) => task.interval))
-      // One freeze serves all tasks that are due soon. Services with the same interval never drift apart.
-      const soon = own.filter((task) => dueAt(task) <= now + Math.min(interval, task.interval) / 2)
-      const tasks = own.filter((task) => soon.some((other) => haveOneSchedule(task, other)))
-      started.push(this.#runs.start(tasks, { due }).ended)
-    }
+    const started: Promise<unknown>[] = dueRunsOf(idle, this.#history, this.#context.now()).map(
+      ({ tasks, due }) => this.#runs.start(tasks, { due }).ended,
+    )
+    started.push(this.#listUnknownRepositories())
     started.push(this.upkeep.startDue())
     await Promise.all(started)
   }
@@ -160,24 +155,41 @@ export class Scheduler {
     return [...repositoryNotices(task, state, this.#context.host, this.#context.now()), ...ofUpload]
   }
 
-  /** Makes a backup due at once if its repository has vanished. Requests to a further target may cost money, so only an upload looks there. */
+  /** Makes a backup due at once if its repository has vanished. Requests to a further target may cost money, so only an upload probes there. */
   async #probeReceivers(): Promise<void> {
     const { restic, now } = this.#context
     if (Math.abs(now() - this.#probedAt) < probeInterval) return
     this.#probedAt = now()
     const tasks = this.#uploads.filter((task) => !task.isFurtherTarget && this.#history.stateOf(task.key).at > 0)
     await Promise.allSettled(
-      tasks.map(async ({ key, repositoryKey, repository, firstDelay }) => {
-        if (!(await restic.isMissing(repository()))) return
-        this.#history.note(repositoryKey, { hasVanished: true })
-        this.#history.note(key, { at: 0, since: now() - firstDelay })
+      tasks.map(async (task) => {
+        if (!(await restic.isMissing(task.repository()))) return
+        this.#history.note(task.repositoryKey, { hasVanished: true })
+        this.#makeDue(task)
       }),
     )
+  }
+
+  /** Makes a backup due at once if a restore would choose a backup that this host does not remember, which may have discarded data. */
+  async #listUnknownRepositories(): Promise<void> {
+    const lastAt = ({ key }: UploadTask): Millis => this.#history.stateOf(key).at
+    const unknown = this.#uploads.filter((task) => lastAt(task) > 0 && this.#ranking.isUnknown(task))
+    for (const task of unknown) this.#ranking.expectListing(task)
+    // Each restic needs about 100 MB.
+    const listInTurn = async (tasks: readonly UploadTask[]): Promise<void> => {
+      for (const task of tasks) {
+        const at = lastAt(task)
+        const first = await this.#ranking.list(task)
+        const isUnchanged = lastAt(task) === at && !this.#runs.isPending(task)
+        if (isUnchanged && first && first.epoch >= task.epoch && first.at !== at) this.#makeDue(task)
+      }
+    }
+    await Promise.all([...Map.groupBy(unknown, ({ target }) => target).values()].map(listInTurn))
+  }
+
+  #makeDue({ key, firstDelay }: UploadTask): void {
+    this.#history.note(key, { at: 0, since: this.#context.now() - firstDelay })
   }
 }
 
 const isMainUpload = ({ isFurtherTarget, job }: UploadTask): boolean => !isFurtherTarget || job.receiver === undefined
-
-/** Services can have different receivers. */
-const haveOneSchedule = (one: UploadTask, other: UploadTask): boolean =>
-  one.interval === other.interval && (one.target === other.target || !(one.isFurtherTarget || other.isFurtherTarget))
