@@ -107,7 +107,7 @@ export async function addToIndex(context: RecoveryContext, url: string, set: Dat
 
 /** restic 0.18 has no backup without a lock, and reads all locks before each backup. @throws Error unless the hosts may delete their locks */
 export function testLocks({ files, restic }: RecoveryContext, target: FurtherTarget): Promise<void> {
-  return restic.unlock(furtherRepository(files, target, indexName))
+  return restic.testLocks(furtherRepository(files, target, indexName))
 }
 
 function restRepository({ name, url, user, secret, password }: BackupSource & { kind: 'host' }): Repository {

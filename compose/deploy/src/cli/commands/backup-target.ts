@@ -1,7 +1,9 @@
-/** `docker rollcall backup target`: lists, adds and removes the places that get all backups besides another host. */
+/** `docker rollcall backup target`: lists, adds, changes and removes the places that get backups besides another host. */
 import { readFileSync } from 'node:fs'
 import { print } from 'registrator/print'
-import { type FurtherTarget, readableTargets } from '../../model/backups/recovery-plan.ts'
+import type { Host } from '../../engine/hosts.ts'
+import { intervalAdvice, intervalIn, intervalText } from '../../model/backups/backup-policy.ts'
+import { type BackupSettings, type FurtherTarget, readableTargets } from '../../model/backups/recovery-plan.ts'
 import { messageOf, PluginError, Refusal } from '../../model/errors.ts'
 import {
   changeSettings,
@@ -15,74 +17,176 @@ import { parseOperands, UsageError } from '../command-line.ts'
 
 const s3Variables = ['AWS_ACCESS_KEY_ID', 'AWS_SECRET_ACCESS_KEY', 'AWS_DEFAULT_REGION']
 
+type TargetOptions = Pick<FurtherTarget, 'isAppendOnly' | 'interval'>
+type Credentials = Pick<FurtherTarget, 'environment' | 'ssh'>
+
+interface TargetRequest {
+  url: string
+  /** Undefined keeps the credentials of a known target. */
+  credentials: Credentials | undefined
+  options: TargetOptions
+  isReadOnly: boolean
+}
+
 export async function backupTarget(resources: Resources, recovery: RecoveryHosts, args: string[]): Promise<number> {
   const { hosts, log } = resources
-  const { operands, flags, values } = parseOperands('backup', args, ['remove', 'read-only'], ['identity'])
+  const { operands, flags, values } = parseOperands(
+    'backup',
+    args,
+    ['remove', 'read-only', 'append-only'],
+    ['identity', 'interval'],
+  )
   const url = operands[0]
     ?.trim()
     .replace(/\/+$/, '')
     .replace(/^(s3|sftp):/i, (scheme) => scheme.toLowerCase())
   if (operands.length > 1 || (url === undefined && args.length > 0))
     throw new UsageError('backup target accepts one URL')
-  if (url === undefined) {
-    const { targets = [], readOnlyTargets = [] } =
-      (await readSettings(recovery, await settingsVersion(resources, 'stale'))) ?? {}
-    for (const target of targets) print(target.url)
-    for (const target of readOnlyTargets) print(`${target.url} (read-only)`)
-    if (targets.length + readOnlyTargets.length === 0)
-      log('There is no further target. Each backup goes only to another host.')
-    return 0
-  }
-  const added = flags.has('remove') ? undefined : targetAt(url, values.identity)
-  const isReadOnly = added !== undefined && flags.has('read-only')
-  const [tester] = await (isReadOnly ? recovery.current() : recovery.capable())
-  if (tester === undefined) throw new Refusal(unableHost('each host'))
-  await changeSettings(resources, recovery, async (settings) => {
-    const former = readableTargets(settings).find((each) => each.url === url)
-    if (added === undefined && former === undefined)
-      throw new PluginError(
-        404,
-        `there is no target ${JSON.stringify(url)}. Targets: ${
-          readableTargets(settings)
-            .map((each) => each.url)
-            .join(', ') || 'none'
-        }`,
-      )
-    settings.targets = settings.targets.filter((each) => each !== former)
-    settings.readOnlyTargets = settings.readOnlyTargets?.filter((each) => each !== former)
-    if (added === undefined) return
-    const target = { ...added, password: givenPassword() ?? former?.password ?? settings.password }
-    const test = async (): Promise<string> => {
-      if (!isReadOnly) return recovery.call(tester, 'testTarget', target)
-      const { knownHosts, count } = await recovery.call(tester, 'testReadOnlyTarget', target)
-      if (count === 0)
-        log(
-          `Warning: ${url} lists no backups. Check the URL. To find the backups of release 0.7.0, name their service in "backup ls" and "restore".`,
-        )
-      return knownHosts
-    }
-    const knownHosts = await test().catch((error) => {
-      const advice = `If the target contains backups from a previous cluster, set ROLLCALL_BACKUP_PASSWORD to their password`
-      throw new Refusal(
-        `cannot use the target: ${messageOf(error).replace(/\.$/, '')}. Nothing was changed. ${advice}.`,
-      )
-    })
-    if (target.ssh) {
-      target.ssh.knownHosts = knownHosts
-      log(`The hosts will accept only this key of the server: ${knownHosts.trim()}`)
-    }
-    if (isReadOnly) settings.readOnlyTargets = [...(settings.readOnlyTargets ?? []), target]
-    else settings.targets.push(target)
-  })
+  if (url === undefined) return listTargets(resources, recovery)
+  const options = optionsOf(flags, values.interval)
+  const isReadOnly = flags.has('read-only')
+  const outcome = flags.has('remove')
+    ? await removeTarget(resources, recovery, url)
+    : await setTarget(resources, recovery, {
+        url,
+        options,
+        isReadOnly,
+        credentials: credentialsFor(url, values.identity),
+      })
   for (const { name } of hosts.all.filter((host) => hosts.failureOf(host)))
     log(`Warning: ${name} is unreachable. When it is back, run "docker rollcall backup now" for its projects.`)
-  if (isReadOnly) print(`The backups at ${url} can now be restored. This cluster writes nothing there.`)
-  else
-    print(added ? `All backups now also go to ${url}.` : `No more backups go to ${url}. Its backups were not deleted.`)
+  print(outcome)
   return 0
 }
 
-function targetAt(url: string, identityFile: string | undefined): Omit<FurtherTarget, 'password'> {
+async function listTargets(resources: Resources, recovery: RecoveryHosts): Promise<number> {
+  const { targets = [], readOnlyTargets = [] } =
+    (await readSettings(recovery, await settingsVersion(resources, 'stale'))) ?? {}
+  for (const { url, isAppendOnly, interval } of targets) {
+    const notes = [isAppendOnly && 'append-only', interval && `interval ${intervalText(interval)}`].filter(Boolean)
+    print(notes.length > 0 ? `${url} (${notes.join(', ')})` : url)
+  }
+  for (const target of readOnlyTargets) print(`${target.url} (read-only)`)
+  if (targets.length + readOnlyTargets.length === 0)
+    resources.log('There is no further target. Each backup goes only to another host.')
+  return 0
+}
+
+/** @returns the message for the user */
+async function removeTarget(resources: Resources, recovery: RecoveryHosts, url: string): Promise<string> {
+  if ((await recovery.capable()).length === 0) throw new Refusal(unableHost('each host'))
+  await changeSettings(resources, recovery, (settings) => {
+    const urls = readableTargets(settings).map((each) => each.url)
+    if (takeTarget(settings, url) === undefined)
+      throw new PluginError(404, `there is no target ${JSON.stringify(url)}. Targets: ${urls.join(', ') || 'none'}`)
+  })
+  return `No more backups go to ${url}. Its backups were not deleted.`
+}
+
+/** Adds the target, or replaces all of its options. @returns the message for the user */
+async function setTarget(resources: Resources, recovery: RecoveryHosts, request: TargetRequest): Promise<string> {
+  const { log } = resources
+  const { url, credentials, options, isReadOnly } = request
+  const current = await recovery.knowingMirrors()
+  const [tester] = [...current, ...(await (isReadOnly ? recovery.current() : recovery.capable()))]
+  if (tester === undefined) throw new Refusal(unableHost('each host'))
+  const outdated = (await recovery.capable()).flatMap((host) => (current.includes(host) ? [] : host.name)).join(', ')
+  if (outdated && options.isAppendOnly)
+    throw new Refusal(
+      `the release on ${outdated} ignores --append-only, and would try to delete backups. Run "docker rollcall host upgrade" first`,
+    )
+  await changeSettings(resources, recovery, async (settings) => {
+    const former = takeTarget(settings, url)
+    const { environment, ssh } = credentials ?? former ?? refuseWithoutCredentials(url)
+    const password = givenPassword() ?? former?.password ?? settings.password
+    const target: FurtherTarget = { url, password, environment, ...(ssh && { ssh }), ...options }
+    const knownHosts = await testAccess(resources, recovery, tester, target, isReadOnly)
+    if (credentials?.ssh) {
+      target.ssh = { ...credentials.ssh, knownHosts }
+      log(`The hosts will accept only this key of the server: ${knownHosts.trim()}`)
+    }
+    if (!isReadOnly && current.includes(tester))
+      await recovery.call(tester, 'testLocks', target).catch((error) => {
+        if (options.isAppendOnly) throw unusableTarget(error)
+        log(`Warning: ${messageOf(error)}.`)
+      })
+    for (const change of former ? changesOf(former, target) : []) log(change)
+    if (isReadOnly) settings.readOnlyTargets = [...(settings.readOnlyTargets ?? []), target]
+    else settings.targets.push(target)
+  })
+  if (outdated && options.interval)
+    log(`Warning: the release on ${outdated} ignores --interval. Run "docker rollcall host upgrade".`)
+  return isReadOnly
+    ? `The backups at ${url} can now be restored. This cluster writes nothing there.`
+    : descriptionOf(url, options)
+}
+
+/** @returns the server's keys, for SFTP */
+async function testAccess(
+  { log }: Resources,
+  recovery: RecoveryHosts,
+  tester: Host,
+  target: FurtherTarget,
+  isReadOnly: boolean,
+): Promise<string> {
+  try {
+    if (!isReadOnly) return await recovery.call(tester, 'testTarget', target)
+    const { knownHosts, count } = await recovery.call(tester, 'testReadOnlyTarget', target)
+    if (count === 0)
+      log(
+        `Warning: ${target.url} lists no backups. Check the URL. To find the backups of release 0.7.0, name their service in "backup ls" and "restore".`,
+      )
+    return knownHosts
+  } catch (error) {
+    const advice =
+      ' If the target contains backups from a previous cluster, set ROLLCALL_BACKUP_PASSWORD to their password.'
+    throw unusableTarget(error, advice)
+  }
+}
+
+const unusableTarget = (cause: unknown, advice = ''): Refusal =>
+  new Refusal(`cannot use the target: ${messageOf(cause).replace(/\.$/, '')}. Nothing was changed.${advice}`)
+
+/** Removes the target from the settings. */
+function takeTarget(settings: BackupSettings, url: string): FurtherTarget | undefined {
+  const target = readableTargets(settings).find((each) => each.url === url)
+  settings.targets = settings.targets.filter((each) => each !== target)
+  settings.readOnlyTargets = settings.readOnlyTargets?.filter((each) => each !== target)
+  return target
+}
+
+/** The changes that the user may not have intended. The shell may have a key with more rights, for example. */
+function changesOf(former: FurtherTarget, target: FurtherTarget): string[] {
+  const keyId = target.environment.AWS_ACCESS_KEY_ID
+  return [
+    keyId !== former.environment.AWS_ACCESS_KEY_ID &&
+      'The hosts now use the access key in AWS_ACCESS_KEY_ID, instead of their former key.',
+    former.isAppendOnly &&
+      !target.isAppendOnly &&
+      'The target is no longer append-only. To undo that, repeat the command with --append-only.',
+    former.interval && !target.interval && `The target no longer has the interval ${intervalText(former.interval)}.`,
+  ].flatMap((text) => text || [])
+}
+
+function descriptionOf(url: string, { isAppendOnly, interval }: TargetOptions): string {
+  const schedule = interval
+    ? `A backup now also goes to ${url} every ${intervalText(interval)}. A service with a longer interval, or with no other place for its backups, keeps its own interval.`
+    : `All backups now also go to ${url}.`
+  return isAppendOnly ? `${schedule} The hosts delete no backup there, so the target keeps growing.` : schedule
+}
+
+function optionsOf(flags: ReadonlySet<string>, intervalValue: string | undefined): TargetOptions {
+  const isAppendOnly = flags.has('append-only')
+  const other = ['remove', 'read-only'].find((name) => flags.has(name))
+  if (other && (isAppendOnly || intervalValue !== undefined))
+    throw new UsageError(`--${isAppendOnly ? 'append-only' : 'interval'} cannot be combined with --${other}`)
+  const interval = intervalValue === undefined ? 0 : intervalIn(intervalValue)
+  if (interval === undefined) throw new UsageError(`--interval is ${JSON.stringify(intervalValue)}; ${intervalAdvice}`)
+  return { ...(isAppendOnly && { isAppendOnly }), ...(interval > 0 && { interval }) }
+}
+
+/** Also checks the URL. Undefined if the user has given no credentials. */
+function credentialsFor(url: string, identityFile: string | undefined): Credentials | undefined {
   // The URL appears in the catalog.
   if (/^\w+:(\/\/|https?:\/\/)?[^/@]*:[^/@]*@/.test(url) || /^s3:[^?]*[?@]/.test(url))
     throw new UsageError(
@@ -93,20 +197,27 @@ function targetAt(url: string, identityFile: string | undefined): Omit<FurtherTa
     const environment = Object.fromEntries(
       s3Variables.flatMap((name) => (process.env[name]?.trim() ? [[name, process.env[name].trim()]] : [])),
     )
-    const missing = s3Variables.slice(0, 2).find((name) => !(name in environment))
-    if (missing) throw new Refusal(`${missing} is not set. The hosts need a permanent access key for the bucket.`)
-    return { url, environment }
+    const missing = s3Variables.slice(0, 2).filter((name) => !(name in environment))
+    if (missing.length === 1) throw missingVariable(missing[0] as string)
+    return missing.length === 0 ? { environment } : undefined
   }
   if (!/^sftp:(\/\/\w[^/@\s]*@[^/\s]+\/|\w[^/@:\s]*@[^/:\s]+:)\S+$/.test(url))
     throw new UsageError(
       `the target ${JSON.stringify(url)} is invalid; expected s3:HOST/BUCKET, such as s3:s3.amazonaws.com/my-backups, or sftp:USER@HOST:/PATH, or sftp://USER@HOST:PORT//PATH`,
     )
-  if (identityFile === undefined)
-    throw new UsageError(
-      'an SFTP target requires --identity with the file of a private key. Create a separate key for the backups',
-    )
-  return { url, environment: {}, ssh: { identity: readIdentity(identityFile), knownHosts: '' } }
+  if (identityFile === undefined) return undefined
+  return { environment: {}, ssh: { identity: readIdentity(identityFile), knownHosts: '' } }
 }
+
+function refuseWithoutCredentials(url: string): never {
+  if (url.startsWith('s3:')) throw missingVariable('AWS_ACCESS_KEY_ID')
+  throw new UsageError(
+    'an SFTP target requires --identity with the file of a private key. Create a separate key for the backups',
+  )
+}
+
+const missingVariable = (name: string): Refusal =>
+  new Refusal(`${name} is not set. The hosts need a permanent access key for the bucket.`)
 
 function readIdentity(file: string): string {
   let bytes: Buffer

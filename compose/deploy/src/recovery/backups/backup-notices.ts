@@ -11,18 +11,22 @@ const nearLimit = 0.7
 
 /** @param duration 0 for a first backup, which uploads all data @param separation why the service was frozen apart from the others */
 export function uploadNotices(
-  { job, target }: UploadTask,
+  { job, target, interval }: UploadTask,
   { skipped, pause, advice }: ServiceCopy,
   duration: Millis,
   separation: string,
 ): BackupNotice[] {
-  const { pauseMax, interval } = job
+  const { pauseMax } = job
+  const setting =
+    interval > job.interval
+      ? '"docker rollcall backup target --interval"'
+      : 'the label rollcall.backup, or "backup" in x-rollcall'
   const slow = [
     ...advice,
     pause > pauseMax * nearLimit &&
       `the pause took ${(pause / 1000).toFixed(1)} s, and backups fail at ${intervalText(pauseMax)}. Raise the label rollcall.backup.max-pause, or keep the data on XFS or btrfs`,
     duration > interval / 2 &&
-      `the backup to ${target} took ${ageText(duration)}, which is more than half of its interval of ${intervalText(interval)}. Raise the interval (the label rollcall.backup, or "backup" in x-rollcall), or use a faster disk or connection`,
+      `the backup to ${target} took ${ageText(duration)}, which is more than half of its interval of ${intervalText(interval)}. Raise the interval (${setting}), or use a faster disk or connection`,
     separation && `the services were backed up one by one, because their common backup has failed: ${separation}`,
   ]
   return [

@@ -1,9 +1,14 @@
 /** The uploads that follow from the plans of this host. */
 import type { BackupReport } from 'registry/backup-reports'
 import type { Millis } from 'registry/model'
-import { type BackupJob, type DataSet, repositoryNameOf } from '../../model/backups/recovery-plan.ts'
+import {
+  type BackupJob,
+  type DataSet,
+  type FurtherTarget,
+  repositoryNameOf,
+} from '../../model/backups/recovery-plan.ts'
 import type { RecoveryContext } from '../context.ts'
-import { repositoriesOf } from '../repositories.ts'
+import { repositoriesOf, requireSettings } from '../repositories.ts'
 import type { Repository } from '../restic.ts'
 
 export interface Task extends DataSet {
@@ -29,9 +34,9 @@ export interface UploadTask extends Task {
 const firstBackupDelay: Millis = 50_000
 
 export function uploadsOf(context: RecoveryContext, job: BackupJob): UploadTask[] {
-  const { project, service, dataHost, epoch, interval, receiver } = job
+  const { project, service, dataHost, epoch, receiver } = job
   const receiverName = receiver?.name ?? 'another host'
-  const uploadTo = (target: string, repository: Task['repository']): UploadTask => ({
+  const uploadTo = (target: string, interval: Millis, repository: Task['repository']): UploadTask => ({
     kind: 'upload',
     project,
     service,
@@ -48,13 +53,22 @@ export function uploadsOf(context: RecoveryContext, job: BackupJob): UploadTask[
   })
   try {
     const repositories = repositoriesOf(context, job)
-    if (repositories.length > 0) return repositories.map((repository) => uploadTo(repository.title, () => repository))
+    const { targets } = requireSettings(context)
+    if (repositories.length > 0)
+      return repositories.map((each) => uploadTo(each.title, intervalAt(each.title, job, targets), () => each))
     throw new Error('the backup has no target. Add a host to the cluster, or run "docker rollcall backup target URL"')
   } catch (error) {
     return [
-      uploadTo(receiverName, () => {
+      uploadTo(receiverName, job.interval, () => {
         throw error
       }),
     ]
   }
+}
+
+/** The longer of the two intervals. A service without a receiver keeps its own interval at its most frequent target. */
+function intervalAt(title: string, job: BackupJob, targets: readonly FurtherTarget[]): Millis {
+  const { interval = 0 } = targets.find(({ url }) => url === title) ?? {}
+  const isMain = job.receiver === undefined && targets.every((other) => (other.interval ?? 0) >= interval)
+  return isMain ? job.interval : Math.max(job.interval, interval)
 }
