@@ -58,7 +58,12 @@ export const testRows: readonly TestRow[] = [
   ['compose/deploy/test/{history-passes,unit-history}', 'ci', 'deploy', 7],
   ['compose/deploy/test/keep-backups', 'ci', 'deploy', 5],
   ['compose/deploy/test/{mirror-commands,mirror-libraries,mirror-settings,mirrors}', 'ci', 'deploy', 20],
-  ['compose/deploy/test/{backups,cleanup,failover,jobs,project-restores,pruned-backups}', 'ci', 'deploy', 20],
+  [
+    'compose/deploy/test/{backups,cleanup,failover,jobs,project-restores,pruned-backups,restored-jobs}',
+    'ci',
+    'deploy',
+    20,
+  ],
   ['test/scripts/join-{docker-dns,other-hosts,tunnel}', 'release', 'install', 30],
 
   // The default tier: any user, no system packages, no test near the limit of 100 seconds.

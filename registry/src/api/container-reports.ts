@@ -49,7 +49,7 @@ export interface ReportedContainer {
   since: Millis
   /** `docker compose run` created the container. */
   isOneOff: boolean
-  /** The container has the label `jobLabel`. */
+  /** The container has the label `jobLabel`, or has `finishedLabel` and has never started. */
   isJob: boolean
   /** The container has the label `dataPerHostLabel`. */
   hasDataPerHost: boolean
@@ -82,6 +82,9 @@ export const dataPerHostLabel = { key: 'rollcall.data', value: 'per-host' } as c
 const jobLabel = 'rollcall.job'
 /** Has the cron expression of a scheduled job. */
 export const scheduleLabel = 'rollcall.schedule'
+
+/** Marks a container that a restore or a move has created in place of a finished job. Counts only until the container starts. */
+export const finishedLabel = 'rollcall.finished'
 
 export const hasJobLabel = (labels: Record<string, string> | undefined): boolean =>
   labels?.[jobLabel]?.trim().toLowerCase() === 'true' || labels?.[scheduleLabel] !== undefined

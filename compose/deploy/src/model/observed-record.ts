@@ -2,6 +2,7 @@
 
 import { wholeProject } from './backups/backup-records.ts'
 import type { ContainerSummary } from './docker-shapes.ts'
+import { runStateOf } from './jobs/finished-jobs.ts'
 import { composeIdentity, pathsLabel } from './labels.ts'
 import { union } from './lists.ts'
 import { dataOf, noDirectory } from './placement/project-data.ts'
@@ -66,7 +67,20 @@ export function observedRecord(
     record.containers.push({ host, Id, Names, Image, Created, Labels: Object.fromEntries(labels) })
   }
   for (const [service, replicas] of observed) Object.assign(serviceRecordIn(record, service).replicas, replicas)
+  noteFinishedServices(record, containers)
   return record
+}
+
+function noteFinishedServices(record: ProjectRecord, containers: readonly HostContainer[]): void {
+  for (const [name, service] of Object.entries(record.services)) {
+    const own = containers.flatMap(({ container }) => {
+      const identity = composeIdentity(container.Labels)
+      return identity?.service === name && !identity.isOneOff ? container : []
+    })
+    if (own.length === 0) continue
+    if (runStateOf(own) === 'finished' && !service.isStopped) service.isFinished = true
+    else delete service.isFinished
+  }
 }
 
 /** Why the container does not tell where its service belongs, and what to do. Plain Compose on the wrong host leaves such containers. */

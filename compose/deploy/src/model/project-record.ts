@@ -28,6 +28,8 @@ export interface ServiceRecord {
   hasChanged?: true | undefined
   /** Whether a user has stopped the service, so that only a user may start it. */
   isStopped?: true | undefined
+  /** Whether the containers had exited with status 0 by themselves when they were last seen, or in a restored backup. */
+  isFinished?: true | undefined
   /** The interval from `x-rollcall` or ROLLCALL_BACKUP when the service was last deployed. Read the interval with `defaultBackupOf`. */
   defaultBackup?: string | undefined
   /** Whether ROLLCALL_FAILOVER was set when the service was last deployed. */

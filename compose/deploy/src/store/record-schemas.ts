@@ -24,6 +24,7 @@ const service = z.object({
   ports: z.optional(texts),
   hasChanged: z.optional(z.literal(true)),
   isStopped: z.optional(z.literal(true)),
+  isFinished: z.optional(z.literal(true)),
   defaultBackup: z.optional(text),
   defaultFailover: z.optional(z.boolean()),
   failoverSettings: z.optional(

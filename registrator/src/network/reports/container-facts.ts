@@ -2,6 +2,7 @@
 import {
   type Dependency,
   dataPerHostLabel,
+  finishedLabel,
   hasJobLabel,
   type ReportedContainer,
   reportLimits,
@@ -41,7 +42,7 @@ export function containerFacts(container: Container, projects: readonly string[]
     health: phase === 'running' ? (health?.status ?? '') : '',
     ...{ exitCode: state.exitCode, restarts, isOneOff: compose.isOneOff },
     since: timeOf(state.running ? startedAt : hasStarted ? state.finishedAt : createdAt),
-    isJob: hasJobLabel(labels),
+    isJob: hasJobLabel(labels) || (phase === 'created' && finishedLabel in labels),
     hasDataPerHost: labels[dataPerHostLabel.key]?.trim().toLowerCase() === dataPerHostLabel.value,
     mounts: few(mounts).map((each) => ({ ...each, source: cut(each.source), target: cut(each.target) })),
     ports: few(portsOf(container)),

@@ -37,6 +37,13 @@ function watched(former: ReportedContainer[] = []) {
 }
 
 describe('the facts of a project container', () => {
+  it('make the replacement of a finished job a job until it starts', () => {
+    const labels = { 'rollcall.finished': 'true' }
+    const created = container('import', { labels, ...ended(0), startedAt: '0001-01-01T00:00:00Z' })
+    assert.equal(containerFacts(created, projects)?.isJob, true)
+    assert.equal(containerFacts(container('import', { labels }), projects)?.isJob, false)
+  })
+
   it('have its mounts and restarts, and no environment value or command', () => {
     const inspected = recordedInspectResponse()
     const Labels = container('db', { labels: { 'rollcall.data': 'Per-Host' } }).labels

@@ -1,6 +1,7 @@
 /** What a backup says about the containers that ran, mostly as Docker has described them. Field names are stored; never rename them. Pure. */
 import { isSystemPath } from '../data-places.ts'
 import type { ContainerDetails, ContainerSummary, InspectedVolume, Labels, NetworkDetails } from '../docker-shapes.ts'
+import type { RunState } from '../jobs/finished-jobs.ts'
 import { composeIdentity } from '../labels.ts'
 import type { HostMount } from '../mounted-project.ts'
 import type { InjectedFile } from '../revision.ts'
@@ -21,6 +22,8 @@ export interface BackedUpContainers {
   volumes: InspectedVolume[]
   /** The directory in the snapshot for each read-only mount, by its path in the project. */
   files: Record<string, string>
+  /** Of all services of the project on the host. Release 0.8.0 describes only `containers`. */
+  states?: Record<string, RunState> | undefined
 }
 
 /** In a snapshot. The directory of a mount never begins with a dot. */

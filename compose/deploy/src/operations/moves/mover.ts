@@ -7,6 +7,7 @@ import type { ArchivedItem } from '../../helper/moves/archive.ts'
 import type { ContainerDetails, ContainerRequest } from '../../model/docker-shapes.ts'
 import { HostUnreachable, messageOf, PluginError, Refusal } from '../../model/errors.ts'
 import { hostnameToKeep, keepHostname } from '../../model/hostnames.ts'
+import { alwaysRestarts, markFinished, runStateOf } from '../../model/jobs/finished-jobs.ts'
 import { projectLabel } from '../../model/labels.ts'
 import { union } from '../../model/lists.ts'
 import { concludeIn, localVolumesOf, movedVolume } from '../../model/moves/concluded-record.ts'
@@ -132,6 +133,7 @@ export class Mover implements MoveActions {
       container.ports = await listeningPorts({ host: source, id: container.id })
       const edit = (request: ContainerRequest): void => {
         markRequest(request, id, this.#disposableVolumes())
+        if (runStateOf([original.summary]) === 'finished') markFinished(request)
         keepHostname(request, hostnameToKeep(original.details, labels))
       }
       const copy = await createCopy(resources, deployment, original, target, { companions, edit })
@@ -178,6 +180,11 @@ export class Mover implements MoveActions {
     const { resources, signal } = this.#context
     const { items, containers } = this.#move
     const source = this.#host('source') as Host
+    for (const container of containers.filter(({ wasRunning }) => wasRunning)) {
+      const { State, HostConfig } = await source.engine.containers.inspect(container.id)
+      // A job may have finished since the plan was made.
+      if (State.Status === 'exited' && State.ExitCode === 0 && !alwaysRestarts(HostConfig)) container.wasRunning = false
+    }
     for (const { id, name } of containers.toReversed()) {
       resources.log(`Stopping ${name} on ${source.name}`)
       await this.#context.deployment.confirmLock()

@@ -1,6 +1,7 @@
 /** Describes an existing container, so that any host can get an equal container. Changes nothing. */
 
 import { posix } from 'node:path'
+import { finishedLabel } from 'registry/container-reports'
 import { injectedFilesOf } from '../../engine/injected-files.ts'
 import type { BackedUpContainer } from '../../model/backups/backed-up-containers.ts'
 import type { ContainerRequest } from '../../model/docker-shapes.ts'
@@ -23,6 +24,7 @@ const incidentalLabels = [
   takeoverLabel,
   unitLabel,
   'com.docker.compose.replace',
+  finishedLabel,
 ]
 
 /**

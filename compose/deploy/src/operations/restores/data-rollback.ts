@@ -23,6 +23,7 @@ import { findBackups, planData, type RestorePlan } from './restore-plan.ts'
 import type { RestoreTarget } from './restore-targets.ts'
 import { dataLines, keptLines, restoredTimes } from './restore-text.ts'
 import { planHostnames } from './restored-hostnames.ts'
+import { holdJobs } from './restored-jobs.ts'
 import { imageDifference, ownImageOf, ServiceVersions } from './service-versions.ts'
 
 /** @param at replaces the mark of the update @returns a plan whose notes describe all of its work with data @throws Refusal */
@@ -78,8 +79,6 @@ export async function planDataRollback(
     record.restore?.started,
     steps.flatMap(({ name, shouldRun, action }) => (shouldRun && (action !== 'keep' || isStopped(name)) ? name : [])),
   )
-  // The interrupted attempt has stopped these containers.
-  for (const step of steps) step.shouldRun ||= plan.started.includes(step.name)
   const reader = new ServiceVersions(resources, deployment)
   const services = rollback.services.flatMap(({ service, stored }) => (stored ? service : []))
   const now = Date.now()
@@ -95,6 +94,12 @@ export async function planDataRollback(
   ]
   const created = steps.flatMap(({ action, specification }) => (action.endsWith('create') && specification) || [])
   await planHostnames(deployment.state, reader, plan, created, services)
+  const starting = steps.flatMap(({ name, specification }) => (plan.started.includes(name) && specification) || [])
+  await holdJobs(deployment.state, reader, plan, originals, starting)
+  // An interrupted attempt has stopped the containers in `started`.
+  for (const { service, containers } of rollback.services)
+    for (const step of containers)
+      step.shouldRun = !plan.heldJobs.has(service) && (step.shouldRun || plan.started.includes(step.name))
   return plan
 }
 

@@ -44,6 +44,7 @@ export async function recreateLostServices(
   }
   const isLost = (service: string): boolean => Object.keys(record.services[service]?.replicas ?? {}).length === 0
   const unrestored = new Set<string>()
+  let heldJobs: string[] = []
   // A project that was taken down has no revision, and must stay down.
   if (
     (latest || wasRunning) &&
@@ -55,10 +56,11 @@ export async function recreateLostServices(
         if (isLost(service) && containersOf(deployment.state, service).length === 0) unrestored.add(service)
         return unrestored.has(service)
       }
-      const plan = await planRestore(resources, deployment, { isWanted }).catch((error) =>
+      const plan = await planRestore(resources, deployment, { isWanted, recreatesLost: true }).catch((error) =>
         error instanceof NoBackup && (error.isCertain || unrestored.size === 0) ? undefined : Promise.reject(error),
       )
       if (plan === undefined) return unrestored.clear()
+      heldJobs = [...plan.heldJobs.keys()]
       resources.log(describeRestore(deployment.state, plan, Date.now()))
       await applyRestore(resources, deployment, plan, { predecessors }).catch((error) =>
         error instanceof StartFailure ? faults.push(error.message) : Promise.reject(error),
@@ -80,6 +82,8 @@ export async function recreateLostServices(
         return action === 'create' && record.services[rollback.service]?.replicas[number] === undefined
       })
     plan.services = plan.services.filter(({ containers }) => containers.length > 0)
+    for (const { service, containers } of plan.services)
+      for (const step of containers) step.shouldRun &&= !heldJobs.includes(service)
     faults.push(...plan.omissions)
     if (plan.services.length === 0) return
     deployment.history.describe('deployment')

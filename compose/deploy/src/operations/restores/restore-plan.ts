@@ -7,6 +7,7 @@ import { chooseBackups } from '../../model/backups/backup-choice.ts'
 import { type Backup, momentOf } from '../../model/backups/backup-order.ts'
 import type { InspectedVolume, NetworkRequest } from '../../model/docker-shapes.ts'
 import { messageOf, Refusal } from '../../model/errors.ts'
+import type { RunState } from '../../model/jobs/finished-jobs.ts'
 import { union } from '../../model/lists.ts'
 import type { RecordedContainer } from '../../model/project-record.ts'
 import { listBackups } from '../../resources/backups/backup-list.ts'
@@ -44,6 +45,8 @@ export interface RestoreRequest {
   service?: string | undefined
   /** Limits a restore of all services. */
   isWanted?(service: string): boolean
+  /** Whether the caller creates the other services without containers afterwards. */
+  recreatesLost?: boolean
   /** Undefined for the newest backup. */
   at?: Millis | undefined
   host?: Host | undefined
@@ -70,6 +73,8 @@ export interface RestorePlan {
   replaced: RecordedContainer[]
   /** The names of the containers that run afterwards. */
   started: string[]
+  /** The services that must not start, with their state in the backup if that is known. */
+  heldJobs: Map<string, RunState | undefined>
   /** The host names that new containers take from the backups, by the name of the container. */
   hostnames: Map<string, string>
   /** Among all backups of the project. */
@@ -151,7 +156,7 @@ export async function planRestore(
       throw noBackup(state, service, isComplete)
     plan.service = service
     plan.highestEpoch = Math.max(...all.map(({ epoch }) => epoch))
-    await planContainers(resources, facts, plan, reader, revisions)
+    await planContainers(resources, facts, plan, reader, revisions, request.recreatesLost ? lost : [])
     const untouched = services.filter(
       (name) => hasDataPerHost(state, name) && !targets.some((each) => each.service === name),
     )
@@ -209,6 +214,7 @@ export async function planData(
     networks: [],
     replaced: [],
     started: [],
+    heldJobs: new Map(),
     hostnames: new Map(),
     highestEpoch: 0,
   }

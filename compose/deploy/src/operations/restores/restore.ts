@@ -14,6 +14,7 @@ import { intervalText } from '../../model/backups/backup-policy.ts'
 import { type RestoreRecord, unfinishedRestore, wholeProject } from '../../model/backups/backup-records.ts'
 import { messageOf, PluginError, Refusal } from '../../model/errors.ts'
 import { keepHostname } from '../../model/hostnames.ts'
+import { markFinished } from '../../model/jobs/finished-jobs.ts'
 import { pathsLabel } from '../../model/labels.ts'
 import { union } from '../../model/lists.ts'
 import { isAnonymousVolume, serviceRecordIn } from '../../model/observed-record.ts'
@@ -93,7 +94,7 @@ export async function applyRestore(
     refusal = swap.refusal
     for (const { host, request } of plan.networks) await resources.networks.create(request, [host])
     for (const recreation of plan.recreations)
-      await createContainers(resources, deployment, recreation, predecessors, plan.hostnames)
+      await createContainers(resources, deployment, recreation, predecessors, plan)
     if (refusal === undefined) await options.rollback?.replaceContainers()
     for (const [host, directories] of swap.emptyDirectories) await prepareEmptyData(deployment, plan, host, directories)
     await deployment.observe()
@@ -263,6 +264,7 @@ async function commit(
       )
     }
   }
+  for (const [name, state] of plan.heldJobs) if (state === 'finished') serviceRecordIn(record, name).isFinished = true
   await deployment.save().catch(async (error) => {
     // The write may have taken effect. Saving the former record at the end of the deployment then undoes it.
     deployment.state.record = { ...former, recoveryHosts: { ...former.recoveryHosts, [host]: '' } }
@@ -362,7 +364,7 @@ async function createContainers(
   deployment: Deployment,
   { host, services, images }: Recreation,
   predecessors: ReadonlyMap<string, Predecessor>,
-  hostnames: ReadonlyMap<string, string>,
+  { hostnames, heldJobs }: RestorePlan,
 ): Promise<void> {
   for (const version of services.values()) {
     await deployment.files.restore(host, version, version.revision.mounts)
@@ -373,7 +375,10 @@ async function createContainers(
       await createFromSpecification(resources, deployment, specification, host, {
         predecessor: predecessors.get(specification.name),
         provideImage,
-        edit: (request) => keepHostname(request, hostnames.get(specification.name)),
+        edit(request) {
+          keepHostname(request, hostnames.get(specification.name))
+          if (heldJobs.get(version.revision.service) === 'finished') markFinished(request)
+        },
       })
     }
   }

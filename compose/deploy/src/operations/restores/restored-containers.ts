@@ -2,7 +2,7 @@
 
 import { sourcesOf } from '../../model/backups/backed-up-containers.ts'
 import type { Backup } from '../../model/backups/backup-order.ts'
-import type { ContainerRequest } from '../../model/docker-shapes.ts'
+import { alwaysRestarts } from '../../model/jobs/finished-jobs.ts'
 import type { ProjectRecord } from '../../model/project-record.ts'
 import { requestedMounts } from '../../model/requested-project.ts'
 import { isJob, type Revision } from '../../model/revision.ts'
@@ -16,15 +16,21 @@ import type { RestorePlan } from './restore-plan.ts'
 import { type TargetFacts, withDependencies } from './restore-targets.ts'
 import { planHostnames } from './restored-hostnames.ts'
 import { backupsOf } from './restored-items.ts'
+import { holdJobs } from './restored-jobs.ts'
 import { imageDifference, ownImageOf, type ServiceVersions } from './service-versions.ts'
 
-/** @param plan the result of `planData` @throws Refusal */
+/**
+ * @param plan the result of `planData`
+ * @param createdLater the services that the caller creates after the restore
+ * @throws Refusal
+ */
 export async function planContainers(
   resources: Resources,
   facts: TargetFacts,
   plan: RestorePlan,
   reader: ServiceVersions,
   revisions: readonly Revision[],
+  createdLater: readonly string[],
 ): Promise<void> {
   const { deployment } = facts
   const { state } = deployment
@@ -54,6 +60,11 @@ export async function planContainers(
   const originals = await inspectProject(resources, state)
   plan.stopped = await usersToStop(deployment, originals, plan)
   plan.started = containersToStart(facts, plan, originals)
+  await holdJobs(state, reader, plan, originals, [
+    ...plan.stopped,
+    ...plan.recreations.flatMap(specificationsOf),
+    ...createdLater.flatMap((service) => facts.versions.get(service)?.revision.containers ?? []),
+  ])
   plan.notes.push(...(await imageNotes(reader, plan, current)), ...revisionNotes(record, plan, revisions))
   await planHostnames(state, reader, plan, withData.flatMap(specificationsOf), current)
 }
@@ -68,8 +79,6 @@ function containersToStart(
     ...originals.map(({ summary }) => summary.Labels),
     ...[...versions.values()].flatMap(({ revision }) => revision.containers.map(({ request }) => request.Labels)),
   ]
-  const restarts = ({ RestartPolicy }: ContainerRequest['HostConfig']): boolean =>
-    /always|unless/.test(`${RestartPolicy?.Name}`)
   const mayStart = (service: string): boolean => !services[service]?.isStopped && !isJob(service, labels)
   // Damaged data is a common reason why a service has exited. A container that has done its work must not run again unless it is named.
   const isRevived = (service: string, isMeantToRun: boolean): boolean =>
@@ -80,14 +89,14 @@ function containersToStart(
     const isMeantToRun =
       summary.State === 'created'
         ? !services[service]?.hasChanged
-        : restarts(details.HostConfig) || details.State.ExitCode !== 0
+        : alwaysRestarts(details.HostConfig) || details.State.ExitCode !== 0
     return wasRunning || restore?.started?.includes(name) || (mayStart(service) && isRevived(service, isMeantToRun))
   })
   const created = plan.recreations
     .flatMap((each) => [...each.services.values()])
     .flatMap(({ revision: { service, containers }, isRunning }) =>
       containers.filter(
-        ({ request }) => mayStart(service) && (isRunning || isRevived(service, restarts(request.HostConfig))),
+        ({ request }) => mayStart(service) && (isRunning || isRevived(service, alwaysRestarts(request.HostConfig))),
       ),
     )
   return [...existing, ...created].map(({ name }) => name)

@@ -5,6 +5,7 @@ import { injectedContentOf } from '../../engine/injected-files.ts'
 import { Refusal } from '../../model/errors.ts'
 import { isInUnit } from '../../model/failover/failover-policy.ts'
 import { settingsKey } from '../../model/failover/project-settings.ts'
+import { alwaysRestarts, runStateOf } from '../../model/jobs/finished-jobs.ts'
 import { hasSchedule } from '../../model/jobs/job-labels.ts'
 import { mountsLabel } from '../../model/labels.ts'
 import { union } from '../../model/lists.ts'
@@ -176,14 +177,15 @@ async function planContainers(
     const current = matches[at]
     const { name } = specification
     if (current === undefined) {
-      containers.push({ name, host: '', action: 'create', current, specification, shouldRun: mayStart })
+      const hasFinished =
+        state.record.services[service]?.isFinished && !alwaysRestarts(specification.request.HostConfig)
+      containers.push({ name, host: '', action: 'create', current, specification, shouldRun: mayStart && !hasFinished })
       continue
     }
     const { State, HostConfig } = current.details
     const isActive = /^(running|restarting|paused)$/.test(State.Status)
     // Without a restart policy, a container that has exited with status 0 has done its work.
-    const isFinished =
-      State.Status === 'exited' && State.ExitCode === 0 && !/always|unless/.test(`${HostConfig.RestartPolicy?.Name}`)
+    const isFinished = runStateOf([current.summary]) === 'finished' && !alwaysRestarts(HostConfig)
     const shouldRun = !hasSchedule(specification.request.Labels) && (isActive || (mayStart && !isFinished))
     const present = await specificationOf(current, namesById(all))
     const changes = containerChanges(present, specification)
@@ -308,7 +310,7 @@ async function checkMounts(
           plan,
           rollback,
           step,
-          `${host.name} lacks ${listOf(lacks)}. A rollback never starts a container without its data.${advice}`,
+          `${host.name} lacks ${listOf(lacks)}. Only "up" starts a container without its data.${advice}`,
         )
       else if (projectMounts.some(({ isData }) => isData))
         await deployment.adoptions.verify(host, undefined, projectMounts)

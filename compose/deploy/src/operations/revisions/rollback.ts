@@ -5,6 +5,7 @@ import type { ContainerOnHost, Host } from '../../engine/hosts.ts'
 import { inspect } from '../../engine/hosts.ts'
 import { Refusal } from '../../model/errors.ts'
 import { keepHostname } from '../../model/hostnames.ts'
+import { alwaysRestarts, markFinished } from '../../model/jobs/finished-jobs.ts'
 import { mountsLabel, sharesDataLabel } from '../../model/labels.ts'
 import { union } from '../../model/lists.ts'
 import { isAnonymousVolume, serviceRecordIn } from '../../model/observed-record.ts'
@@ -118,7 +119,7 @@ async function create(
   const { hasData, order, monitor = 0 } = policy ?? {}
   const overlapsPredecessor = isRolling && order === 'start-first' && current?.details.State.Status === 'running'
   const own = images.get('') as ProvidedImage
-  const { isStopped } = serviceRecordIn(deployment.state.record, service)
+  const { isStopped, isFinished } = serviceRecordIn(deployment.state.record, service)
   deployment.revisions.noteCreation(service, undefined)
   if (isStopped && !shouldRun) serviceRecordIn(deployment.state.record, service).isStopped = true
   await deployment.history.attempt(service, specification?.images[0]?.name ?? own.name, own.id, host.name)
@@ -134,6 +135,7 @@ async function create(
       provideImage: async ({ target }) => images.get(target) as ProvidedImage,
       edit(request) {
         keepHostname(request, hostname)
+        if (isFinished && !shouldRun) markFinished(request)
         if (hasData && current) request.Labels[sharesDataLabel] = 'true'
         // `up --renew-anon-volumes` may have replaced the volumes of the revision.
         for (const { source, target, redirect } of requestedMounts(request)) {
@@ -162,5 +164,9 @@ async function create(
 export async function startContainer(resources: Resources, container: ContainerOnHost): Promise<void> {
   await resources.networks.untilRouted(container.host, await inspect(container))
   await container.host.engine.containers.start(container.id)
-  await untilReady(resources, container, [])
+  await untilReady(resources, container, []).catch(async (error) => {
+    const { Name, State, HostConfig } = await inspect(container)
+    if (State.Status !== 'exited' || State.ExitCode !== 0 || alwaysRestarts(HostConfig)) throw error
+    resources.log(`${Name.slice(1)} on ${container.host.name} has finished with status 0`)
+  })
 }

@@ -15,6 +15,7 @@ import { modeOfMount } from '../../model/data-modes.ts'
 import type { ContainerSummary, NetworkDetails } from '../../model/docker-shapes.ts'
 import { hidePermit } from '../../model/failover/failover-plan.ts'
 import type { ProjectPlace } from '../../model/host-paths.ts'
+import { runStateOf } from '../../model/jobs/finished-jobs.ts'
 import { composeIdentity } from '../../model/labels.ts'
 import { union } from '../../model/lists.ts'
 import { projectMountsOn } from '../../model/mounted-project.ts'
@@ -53,7 +54,9 @@ export async function describeService(
       projectMounts: projectMountsOn(place, summary, neighbours),
     })
   }
-  const content: BackedUpContainers = { containers, networks: [], volumes: [], files: {} }
+  const services = Map.groupBy(neighbours, ({ Labels }) => composeIdentity(Labels)?.service ?? '')
+  const states = Object.fromEntries([...services].map(([name, own]) => [name, runStateOf(own)]))
+  const content: BackedUpContainers = { containers, networks: [], volumes: [], files: {}, states }
   for (const name of union(...containers.map(({ details }) => Object.keys(details.NetworkSettings?.Networks ?? {})))) {
     const network = await engine.find<NetworkDetails>(`/networks/${encodeURIComponent(name)}`)
     if (network) content.networks.push({ ...network, Containers: null })
