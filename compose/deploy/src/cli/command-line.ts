@@ -81,12 +81,13 @@ Changes data only with --with-data, and never repeats a migration.`,
     'To schedule a service, add a label such as rollcall.schedule: "30 3 * * *", and run "docker rollcall compose up -d".',
   ],
   prune: [
-    '[--yes] [--dry-run] [--images] [PROJECT]',
+    '[--yes] [--dry-run] [--images] [--redundant] [PROJECT]',
     'Delete old images, old data, and the backups of removed projects',
     `Options:
-  --dry-run    Only list what would be deleted
-  --images     Leave data and backups alone
-  -y, --yes    Do not ask for confirmation`,
+  --dry-run      Only list what would be deleted
+  --images       Delete only images
+  --redundant    Delete only old data that a move or handover has copied completely
+  -y, --yes      Do not ask for confirmation`,
     'Old data is what a move, a restore or a takeover has set aside. Never deletes an image that Rollcall did not bring.',
   ],
   notify: [
@@ -103,6 +104,7 @@ Changes data only with --with-data, and never repeats a migration.`,
     'Make and list backups of the data of services',
     `Commands:
   now PROJECT [SERVICE...]       Make a backup now
+  ls                             Show the reach, size and growth of each project's backups
   ls PROJECT [SERVICE...]        List the backups
   password                       Show the password, which a restore without this cluster needs
   target                         List the further targets
@@ -110,6 +112,8 @@ Changes data only with --with-data, and never repeats a migration.`,
                                  AWS_SECRET_ACCESS_KEY and AWS_DEFAULT_REGION
   target --identity FILE sftp:USER@HOST:/PATH
                                  Also send all backups to an SFTP server, with this private key
+  target --append-only URL       Never delete backups at this target, whose credentials lack that right
+  target --interval 1d URL       Send backups to this target less often than to the other host
   target --read-only URL         Only restore from a target, such as in a recovery drill
   target --remove URL            Stop sending backups to a target. Deletes no backup`,
     `To turn backups on, give a service the label rollcall.backup with an interval such as 1h, or set
@@ -187,9 +191,9 @@ until you readmit it. With --restore, a standby first takes over if its mirror i
 
 export const backupUsages: ReadonlyMap<string, string> = new Map([
   ['now', 'PROJECT [SERVICE...]'],
-  ['ls', 'PROJECT [SERVICE...]'],
+  ['ls', '[PROJECT] [SERVICE...]'],
   ['password', ''],
-  ['target', '[--remove] [--read-only] [--identity FILE] [URL]'],
+  ['target', '[--remove] [--read-only] [--append-only] [--interval DURATION] [--identity FILE] [URL]'],
 ])
 
 export const jobUsages: ReadonlyMap<string, string> = new Map([

@@ -58,6 +58,7 @@ import {
   snapshotsIn,
   testLocks,
 } from './repositories.ts'
+import { repositoryBytes } from './repository-sizes.ts'
 import type { RestServer } from './rest-server.ts'
 import { type DownloadedItem, onlyEntryOf, RestoredData } from './restored-data.ts'
 import { Stagings } from './staging.ts'
@@ -217,6 +218,7 @@ function restoreOperations(channel: Channel, context: RecoveryContext, restored:
     /** The data sets of a project for which this host has a repository. */
     repositories: (project: string) =>
       dataSetsIn(project, fs.existsSync(files.repositories) ? fs.readdirSync(files.repositories) : []),
+    repositoryBytes: (project: string) => repositoryBytes(context, project),
     indexedRepositories: async (url: string, project: string) => dataSetsIn(project, await indexedNames(context, url)),
     snapshots: (source: BackupSource, set: DataSet) => snapshotsIn(context, repositoryAt(context, source, set)),
     readContainers: (source: BackupSource, set: DataSet, id: string) =>

@@ -1,27 +1,22 @@
 /** `docker rollcall backup`: makes and lists backups, and shows the password. */
 import { print } from 'registrator/print'
-import { ageText } from 'registry/backup-reports'
 import type { Cluster } from '../../engine/cluster.ts'
-import type { Host } from '../../engine/hosts.ts'
-import { isInFuture, timeText } from '../../model/backups/backup-order.ts'
-import { backupLabel } from '../../model/backups/backup-policy.ts'
+import { timeText } from '../../model/backups/backup-order.ts'
 import { type DataSet, readableTargets, repositoryNameOf } from '../../model/backups/recovery-plan.ts'
-import { sizeOf } from '../../model/backups/snapshots.ts'
 import { sizeText } from '../../model/data-places.ts'
 import { messageOf, PluginError } from '../../model/errors.ts'
 import { listOf } from '../../model/placement/wording.ts'
-import type { ProjectRecord } from '../../model/project-record.ts'
 import { beginDeployment } from '../../operations/projects/deployment.ts'
 import type { BackupOutcome } from '../../recovery/backups/backup-runs.ts'
-import { listBackups } from '../../resources/backups/backup-list.ts'
 import { readSettings, settingsVersion } from '../../resources/backups/backup-settings.ts'
 import { RecoveryHosts } from '../../resources/backups/recovery-hosts.ts'
 import { type Resources, resourcesOf } from '../../resources/resources.ts'
 import { parseOperands, UsageError } from '../command-line.ts'
+import { list } from './backup-ls.ts'
+import { labelAdvice, requireProject, titleOf } from './backup-operands.ts'
 import { backupTarget } from './backup-target.ts'
-import { table } from './tables.ts'
 
-const labelAdvice = `Add a label such as "${backupLabel}: 1h" to the service, and run "docker rollcall compose up -d".`
+export { requireProject }
 
 export async function backup(
   cluster: Cluster,
@@ -35,30 +30,11 @@ export async function backup(
   return actions[action as keyof typeof actions](resources, recovery, args).finally(() => recovery.close())
 }
 
-/** @throws PluginError 404 */
-export async function requireProject({ records }: Resources, project: string): Promise<ProjectRecord> {
-  const projects = await records.projects()
-  const record = projects.get(project)
-  if (record !== undefined) return record
-  throw new PluginError(
-    404,
-    `there is no project ${JSON.stringify(project)}. Recorded projects: ${[...projects.keys()].join(', ') || 'none'}. In a new cluster, deploy the project first.`,
-  )
-}
-
-const titleOf = ({ service, dataHost }: Omit<DataSet, 'project'>): string =>
-  dataHost ? `${service} on ${dataHost}` : service
-
-function parseServices(action: string, args: readonly string[]): { project: string; services: string[] } {
-  const [project, ...services] = parseOperands('backup', args, []).operands
-  if (project === undefined) throw new UsageError(`backup ${action} requires a project`)
-  return { project, services }
-}
-
 /** Exits with status 1 unless each target has received the backup of each service. */
 async function backUpNow(resources: Resources, recovery: RecoveryHosts, args: string[]): Promise<number> {
   const { hosts, log } = resources
-  const { project, services } = parseServices('now', args)
+  const [project, ...services] = parseOperands('backup', args, []).operands
+  if (project === undefined) throw new UsageError('backup now requires a project')
   let record = await requireProject(resources, project)
   let status = 0
   try {
@@ -115,57 +91,6 @@ async function backUpNow(resources: Resources, recovery: RecoveryHosts, args: st
     ),
   )
   return status
-}
-
-/** Exits with status 1 if a repository cannot be read. */
-async function list(resources: Resources, recovery: RecoveryHosts, args: string[]): Promise<number> {
-  const { hosts, log } = resources
-  const { project, services } = parseServices('ls', args)
-  const record = (await resources.records.projects()).get(project)
-  const named = services.map((service) => ({ project, service, dataHost: '' }))
-  const { backups: all, faults } = await listBackups(resources, recovery, { project, record, named })
-  // Other services, and the same service under a former name, may have backed up the same data.
-  const keys = Object.values(record?.backups ?? {}).flatMap(({ service, survey }) =>
-    services.includes(service) ? Object.values(survey?.data ?? {}).map(({ key }) => key) : [],
-  )
-  const backups = all.filter(
-    ({ service, data = {} }) =>
-      services.length === 0 || services.includes(service) || Object.values(data).some(({ key }) => keys.includes(key)),
-  )
-  const showsClusters = backups.some(({ otherCluster }) => otherCluster)
-  const rows = backups
-    .toSorted((one, other) => titleOf(one).localeCompare(titleOf(other)))
-    .map((each) => [
-      titleOf(each),
-      timeText(each.at),
-      isInFuture(each.at, Date.now()) ? 'in the future' : ageText(Date.now() - each.at),
-      sizeText(sizeOf(each)),
-      `${each.revision || '-'}`,
-      each.copies
-        .map(({ place }) => place)
-        .sort()
-        .join(', '),
-      ...(showsClusters ? [each.otherCluster ?? 'this cluster'] : []),
-    ])
-  const unknown = services.find((name) => !Object.hasOwn(record?.services ?? {}, name))
-  if (rows.length > 0)
-    print(
-      table([
-        ['SERVICE', 'TIME', 'AGE', 'SIZE', 'REVISION', 'STORED ON', ...(showsClusters ? ['CLUSTER'] : [])],
-        ...rows,
-      ]),
-    )
-  else if (record === undefined && faults.length === 0) await requireProject(resources, project)
-  else if (record && unknown !== undefined)
-    throw new PluginError(
-      404,
-      `project ${project} has no service ${JSON.stringify(unknown)}. Its services: ${listOf(Object.keys(record.services))}`,
-    )
-  else log(`No backups found. ${record?.backups ? `The first backup starts within a minute after "up".` : labelAdvice}`)
-  for (const { name } of hosts.all.filter((host: Host) => hosts.failureOf(host)))
-    log(`Warning: ${name} is unreachable, so its backups are not listed.`)
-  for (const fault of faults) log(`Error: ${fault}`)
-  return Number(faults.length > 0)
 }
 
 async function showPassword(resources: Resources, recovery: RecoveryHosts, args: string[]): Promise<number> {

@@ -3,6 +3,7 @@
 import type { Millis } from 'registry/model'
 import { Refusal } from '../errors.ts'
 import { union } from '../lists.ts'
+import { backupsUpTo, imitates, isMisdated, namedBackup } from './backup-arrivals.ts'
 import { type Backup, describeBackup, momentOf, rankBackups, timeText } from './backup-order.ts'
 import type { DataIdentity } from './snapshots.ts'
 
@@ -50,13 +51,14 @@ export function chooseBackups<Data extends WantedData>(
   wanted: readonly Data[],
   request: ChoiceRequest<Data>,
 ): Map<Data, DataChoice> {
-  const { at } = request
+  const { at, now } = request
   const histories = wanted.map((data) => ({ data, history: historyOf(data, request) }))
   const backups = histories.flatMap(({ history }) => history.map(({ backup }) => backup))
-  const named = backups.find((each) => each.at === at)
+  const named = namedBackup(backups, at)
   const options = histories
     .map(({ data, history }) => {
-      const candidates = at === undefined ? newestOf(data, history, { ...request, backups }) : upTo(at, history, named)
+      const candidates =
+        at === undefined ? newestOf(data, history, { ...request, backups }) : upTo(at, history, { named, now })
       return { data, history, candidates: candidates.slice(0, sameDataCount(candidates)) }
     })
     .filter(({ candidates }) => candidates.length > 0)
@@ -92,15 +94,13 @@ function historyOf(data: WantedData, { backups, mountedKeys, now }: ChoiceReques
     const stored = byKey ? { ...byKey, subpath: data.key.slice(byKey.identity?.key.length) } : byMount
     if (stored) found.set(backup, stored)
   }
-  const distance = (each: StoredData): number =>
-    isOtherData(data, each) ? Number.MAX_SAFE_INTEGER : each.subpath.length
+  const bestFirst = (one: StoredData, other: StoredData): number =>
+    Number(isOtherData(data, one)) - Number(isOtherData(data, other)) ||
+    Number(isMisdated(one.backup)) - Number(isMisdated(other.backup)) ||
+    one.subpath.length - other.subpath.length ||
+    Number(one.backup.interval) - Number(other.backup.interval)
   return [...Map.groupBy(rankBackups([...found.keys()], now), momentOf).values()].map(
-    (parts) =>
-      parts
-        .map((each) => found.get(each) as StoredData)
-        .sort(
-          (a, b) => distance(a) - distance(b) || Number(a.backup.interval) - Number(b.backup.interval),
-        )[0] as StoredData,
+    (parts) => parts.map((each) => found.get(each) as StoredData).sort(bestFirst)[0] as StoredData,
   )
 }
 
@@ -115,10 +115,16 @@ const ofCluster = (history: readonly StoredData[], member: Backup | undefined): 
   history.filter(({ backup }) => backup.otherCluster === member?.otherCluster)
 
 /** @param named the backup with exactly this time, which also selects the cluster */
-function upTo(at: Millis, history: readonly StoredData[], named: Backup | undefined): StoredData[] {
-  const exact = history.find(({ backup }) => backup.at === at)
-  if (exact) return [exact]
-  const earlier = history.filter(({ backup }) => backup.at <= at)
+function upTo(
+  at: Millis,
+  history: readonly StoredData[],
+  { named, now }: { named: Backup | undefined; now: Millis },
+): StoredData[] {
+  const backups = history.map(({ backup }) => backup)
+  const exact = namedBackup(backups, at)
+  if (exact && !imitates(exact, named ?? exact)) return history.filter(({ backup }) => backup === exact)
+  const plausible = new Set(backupsUpTo(at, backups, now))
+  const earlier = history.filter(({ backup }) => plausible.has(backup))
   const alike = ofCluster(earlier, named)
   return alike.length > 0 ? alike : ofCluster(earlier, earlier[0]?.backup)
 }
@@ -140,7 +146,7 @@ function newestOf<Data extends WantedData>(
         other.otherCluster === backup.otherCluster &&
         other.at <= now &&
         other.epoch < (index === 0 ? Infinity : (history[history.indexOf(choice) - 1]?.backup.epoch ?? 0)) &&
-        upTo(other.at, history, other)[0] === choice
+        upTo(other.at, history, { named: other, now })[0] === choice
       const at = Math.max(
         backup.at,
         ...backups.filter((other) => other.at > backup.at && isOfSameState(other)).map((other) => other.at),

@@ -15,7 +15,10 @@ export interface BackupCopy {
 
 /** The part of a backup that one service's repositories hold. */
 export interface Backup extends DataSet, SnapshotFacts {
+  /** Includes the uploads that only imitate this backup. Read only the `genuineCopies`. */
   copies: BackupCopy[]
+  /** When the backup first reached a host. Undefined if only further targets have the backup. */
+  arrivedAt?: Millis | undefined
   /** Set if another cluster has made the backup. */
   otherCluster?: string | undefined
 }

@@ -124,6 +124,27 @@ describe('the choice of a backup', () => {
     )
   })
 
+  it('trusts the dates if a wrong clock or a slow link delays all arrivals alike', () => {
+    for (const delay of [3 * hour, 2400 * hour, -2400 * hour]) {
+      const backups = [30, 26, 25, 23].map((age) => counted(100 - age, age, { arrivedAt: now - age * hour + delay }))
+      assert.equal(chooseBackup(backups, now - 24 * hour, now), backups[2], `${delay}`)
+    }
+  })
+
+  it("trusts the date of a backup that arrived while the receiver's clock was far ahead", () => {
+    const newer = counted(2, 25, { arrivedAt: now + 2400 * hour })
+    const older = counted(1, 26, { arrivedAt: now - 26 * hour })
+    assert.equal(chooseBackup([newer, older], now - 24 * hour, now), newer)
+  })
+
+  it('ranks a further target between a punctual and a late upload with the same date', () => {
+    const punctual = counted(1, 5, { arrivedAt: now - 5 * hour + 60_000 })
+    const atTarget = counted(2, 5)
+    const late = counted(3, 5, { arrivedAt: now })
+    assert.equal(chooseBackup([late, atTarget, punctual], late.at, now), punctual)
+    assert.equal(chooseBackup([late, atTarget], late.at, now), atTarget)
+  })
+
   it('is left to the user for a day after the service was redeployed', () => {
     const backups = [backup(30, 50), backup(1, 2, true)]
     assert.throws(

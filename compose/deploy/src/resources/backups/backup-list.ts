@@ -2,6 +2,7 @@
 import { type BackupReport, currentReports, readBackupReports, recoveryService } from 'registry/backup-reports'
 import type { Cluster } from '../../engine/cluster.ts'
 import type { Host } from '../../engine/hosts.ts'
+import { genuineCopies } from '../../model/backups/backup-arrivals.ts'
 import { type Backup, type BackupCopy, momentOf, rankBackups } from '../../model/backups/backup-order.ts'
 import type { BackupSource, DataSet } from '../../model/backups/recovery-plan.ts'
 import { readableTargets, repositoryNameOf } from '../../model/backups/recovery-plan.ts'
@@ -71,7 +72,7 @@ export async function listBackups(
   }
   const groups = Map.groupBy(found, (copy) => `${repositoryNameOf(copy)} ${momentOf({ ...copy, ...copy.snapshot })}`)
   const backups = [...groups.values()].map((copies): Backup => {
-    const { service, dataHost, snapshot } = copies[0] as (typeof found)[number]
+    const { service, dataHost, snapshot } = genuineCopies(copies)[0] as (typeof found)[number]
     return { ...snapshot, project, service, dataHost, copies, otherCluster: otherClusterOf(snapshot) }
   })
   return { backups: rankBackups(backups, Date.now()), faults: [...faults] }
@@ -84,7 +85,7 @@ const dataSetsOf = (project: string, { services, backups = {} }: ProjectRecord):
   ),
 ]
 
-/** Tries each copy of the backup, the nearest first. @param host reads the copy */
+/** Tries each genuine copy of the backup, the nearest first. @param host reads the copy */
 export async function withAnyCopy<T>(
   cluster: Cluster,
   recovery: RecoveryHosts,
@@ -100,8 +101,12 @@ export async function withAnyCopy<T>(
     if (settings) await recovery.call(host, 'writeSettings', settings)
     return { kind: 'target', url: place }
   }
-  for (const copies = backup.copies.toSorted((one, other) => distance(one) - distance(other)); ; ) {
+  for (const copies = genuineCopies(backup.copies).sort((one, other) => distance(one) - distance(other)); ; ) {
     const copy = copies.shift() as BackupCopy
+    if (copies.some(({ place }) => place === copy.place))
+      cluster.log(
+        `Warning: several snapshots at ${copy.place} claim to be this backup, and the target does not tell which is the original. Using snapshot ${copy.snapshot.id.slice(0, 8)}.`,
+      )
     try {
       return await read(await sourceOf(copy), copy)
     } catch (error) {

@@ -1,0 +1,22 @@
+/** What the commands for backups say about their projects and services. */
+import { backupLabel } from '../../model/backups/backup-policy.ts'
+import type { DataSet } from '../../model/backups/recovery-plan.ts'
+import { PluginError } from '../../model/errors.ts'
+import type { ProjectRecord } from '../../model/project-record.ts'
+import type { Resources } from '../../resources/resources.ts'
+
+export const labelAdvice = `Add a label such as "${backupLabel}: 1h" to the service, and run "docker rollcall compose up -d".`
+
+/** @throws PluginError 404 */
+export async function requireProject({ records }: Resources, project: string): Promise<ProjectRecord> {
+  const projects = await records.projects()
+  const record = projects.get(project)
+  if (record !== undefined) return record
+  throw new PluginError(
+    404,
+    `there is no project ${JSON.stringify(project)}. Recorded projects: ${[...projects.keys()].join(', ') || 'none'}. In a new cluster, deploy the project first.`,
+  )
+}
+
+export const titleOf = ({ service, dataHost }: Omit<DataSet, 'project'>): string =>
+  dataHost ? `${service} on ${dataHost}` : service
