@@ -55,7 +55,7 @@ export const testRows: readonly TestRow[] = [
   ['compose/deploy/test/{earlier-disks,further-targets}', 'ci', 'deploy', 10],
   ['compose/deploy/test/{unit-faults,unit-settings,units,unchanged-up}', 'ci', 'deploy', 20],
   ['compose/deploy/test/recorded-modes', 'ci', 'deploy', 15],
-  ['compose/deploy/test/{history-passes,unit-history}', 'ci', 'deploy', 7],
+  ['compose/deploy/test/{backup-evacuation,history-passes,unit-history}', 'ci', 'deploy', 7],
   ['compose/deploy/test/{backup-ls,keep-backups,lying-dates}', 'ci', 'deploy', 5],
   ['compose/deploy/test/{mirror-commands,mirror-libraries,mirror-settings,mirrors}', 'ci', 'deploy', 20],
   [

@@ -26,6 +26,9 @@ describe('a server with a site that a laptop turns into a cluster', () => {
       .registry(at, 'operator raft list-peers')
       .stdout.match(/^\w+(?=.* true )/gm)
       ?.sort()
+  /** A copied snapshot has another ID, but keeps the time of its file. */
+  const arrivals = (at: HostName) =>
+    hosts.type(at, 'stat -c %Y /var/lib/rollcall-backups/notes.web/snapshots/*').split('\n') as [string]
 
   /** Cuts the laptop off when the step begins. */
   async function interrupt(words: string, step: string): Promise<void> {
@@ -109,11 +112,10 @@ describe('a server with a site that a laptop turns into a cluster', () => {
   })
 
   it('keeps the received backups when the running second host is replaced', async () => {
-    const snapshots = (at: HostName) =>
-      hosts.type(at, 'ls /var/lib/rollcall-backups/notes*/snapshots').split('\n') as [string]
-    const before = snapshots('host2')
+    const before = arrivals('host2')
     await host('replace --purge host2 root@host3', 3)
-    assertMentions(snapshots('host3'), ...before)
+    assertMentions(arrivals('host3'), ...before)
+    assert.equal(hosts.type('host2', 'ls -A /var/lib/rollcall-backups'), '')
     assert.deepEqual(voters('host1'), ['host1', 'host3'])
   })
 
@@ -129,7 +131,9 @@ describe('a server with a site that a laptop turns into a cluster', () => {
 
   it('moves its data and Traefik when the only host is replaced', async () => {
     await notes.compose('exec -T web sh -c "printf newest >/data/note"')
+    const before = arrivals('host3')
     await host('replace host3 root@host2', 3)
+    assertMentions(arrivals('host2'), ...before)
     await untilPage('host2', 'newest')
     assert.deepEqual(voters('host2'), ['host2'])
   })

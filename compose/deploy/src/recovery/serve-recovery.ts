@@ -39,6 +39,7 @@ import { innerNetworkMounts } from './backups/moment-copy.ts'
 import type { RecoveryContext } from './context.ts'
 import { askProcess } from './control.ts'
 import { type DataItem, dataItemsOf, usersOf } from './data-items.ts'
+import { mergeHistory } from './histories/history-merge.ts'
 import { withHostLock } from './host-lock.ts'
 import { removeJobFiles, savedOutput, saveJobPlan } from './jobs/job-files.ts'
 import { containerOutput, runContainersOf } from './jobs/run-containers.ts'
@@ -204,6 +205,7 @@ function planOperations(context: RecoveryContext, process: ProcessControl) {
     awaitUploads: (project: string) => askProcess(context, 'awaitUploads', project),
     /** Passes the project's repositories that this host no longer receives on to their receivers. */
     passHistories: (project: string) => askProcess(context, 'passHistories', project),
+    mergeHistory: (set: DataSet) => mergeHistory(context, set),
     /** What a takeover on this host would find in the mirror of the project's unit with the data. */
     mirrorMoment: (project: string) => new Mirror(context, project).moment ?? null,
     /** Lets the rounds of this host continue with the directories that are now behind the mounts. */

@@ -1,11 +1,6 @@
 /** Moves the containers, the data and the received backups off a running host. */
-import { printError } from 'registrator/print'
-import { type Command, docker, pipeFrom } from 'rollcall-installer/lib/command'
 import { fail } from 'rollcall-installer/lib/errors'
 import { type Phase, phase } from 'rollcall-installer/lib/phases'
-import { linesOf } from 'rollcall-installer/lib/text'
-import { inParallel } from 'rollcall-installer/lib/waiting'
-import { repositoriesDirectory } from '../../model/backups/recovery-plan.ts'
 import { Refusal } from '../../model/errors.ts'
 import { failoverLabel } from '../../model/failover/failover-policy.ts'
 import { composeIdentity } from '../../model/labels.ts'
@@ -16,15 +11,16 @@ import { drain } from '../commands/drain.ts'
 import { failOver } from '../commands/failover.ts'
 import { hostNamed } from '../commands/hosts.ts'
 import { move } from '../commands/move.ts'
+import { evacuateBackups } from './backup-evacuation.ts'
 import { awaitScheduledJobs, spreadCopies, unitsOf, withCluster } from './connected-cluster.ts'
 import { namesOf, type Server } from './servers.ts'
 
-/** @param targets get the backups, and the services that a drain does not move */
-export const evacuationPhases = (host: Server, targets: readonly Server[]): Phase[] =>
+/**
+ * @param targets get the services that a drain does not move
+ * @param others all hosts that stay
+ */
+export const evacuationPhases = (host: Server, targets: readonly Server[], others = targets): Phase[] =>
   [
-    phase(`Copy the backups that ${host.name} has received to ${namesOf(targets).replaceAll(',', ' or')}`, () =>
-      copyBackups(host, targets),
-    ),
     phase(`Drain ${host.name}, and move its services with their data and revisions`, () =>
       withCluster(async (cluster) => {
         await spreadNotifySettings(cluster)
@@ -33,36 +29,10 @@ export const evacuationPhases = (host: Server, targets: readonly Server[]): Phas
         await spreadCopies(cluster)
       }),
     ),
+    phase(`Copy the backups that ${host.name} has received to ${namesOf(others).replaceAll(',', ' or')}`, () =>
+      withCluster((cluster) => evacuateBackups(cluster, host, others)),
+    ),
   ].flat()
-
-/** Only root can read the directory. */
-const inRepositories = (script: string, name = ''): Command =>
-  docker`run --rm -i --network none --user 0 --userns host --no-healthcheck --log-driver none --entrypoint sh
-    --security-opt label=disable -v ${repositoriesDirectory}:/backups -w /backups rollcall/registrator -ec ${script} ${name}`
-
-async function copyBackups(host: Server, targets: readonly Server[]): Promise<void> {
-  const list = inRepositories('chmod go= .; for each in *; do [ ! -e "$each/config" ] || echo "$each"; done')
-  const [own = [], ...present] = await inParallel([host, ...targets], async ({ machine }) =>
-    linesOf(await machine.must('list the backups', list)),
-  )
-  for (const name of own) {
-    const { machine } = targets.find((_, index) => !present[index]?.includes(name)) ?? {}
-    if (!machine) {
-      printError(
-        `  ${namesOf(targets)} has backups of ${name} already. The copy on ${host.name} stays in ${repositoriesDirectory}.`,
-      )
-      continue
-    }
-    // A backup may arrive meanwhile, which tar reports with status 1. In this order, the archive has the data of all its snapshots.
-    const pack = inRepositories('tar -cC "$0" config keys snapshots index data || [ $? = 1 ]', name)
-    const unpack = inRepositories('rm -rf .copy; mkdir -p .copy/locks; tar -xC .copy')
-    machine.check(
-      `store the backups of ${name}`,
-      await pipeFrom(host.machine.spawn(pack), (input) => machine.run(unpack, { input })),
-    )
-    await machine.must(`store the backups of ${name}`, inRepositories('sync -f .; mv -T .copy "$0"', name))
-  }
-}
 
 async function evacuate(cluster: Resources, name: string, targets: readonly Server[]): Promise<void> {
   const host = hostNamed(cluster, name)

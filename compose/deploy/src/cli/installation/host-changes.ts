@@ -133,7 +133,7 @@ export async function replaceHost(options: HostOptions): Promise<number> {
     ? [
         setup.preparation(),
         joining,
-        evacuationPhases(server, hosts),
+        evacuationPhases(server, hosts, [...hosts, ...remaining.filter(({ name }) => name !== added.name)]),
         phase(
           `Wait until you have pointed your domain names to ${added.name}`,
           pointNames,

@@ -54,6 +54,7 @@ const longOperations: Partial<Record<keyof RecoveryOperations, string>> = {
 
 /** These operations report no progress. */
 const otherOperations: typeof longOperations = {
+  mergeHistory: 'Merging the backups',
   applyJob: 'Scheduling a job',
   removeJob: 'Removing a job',
   jobOutput: 'Reading the output',

@@ -1,0 +1,19 @@
+/** Merges the repository that `docker rollcall host remove` has copied to this host into the repository of the same name. */
+
+import { copiedRepository } from '../../model/backups/copied-repository.ts'
+import type { DataSet } from '../../model/backups/recovery-plan.ts'
+import { defaultKeepFor } from '../../model/backups/retention.ts'
+import type { RecoveryContext } from '../context.ts'
+import { diskUsage, removePaths } from '../programs.ts'
+import { localRepository } from '../repositories.ts'
+import { importHistory } from './history-import.ts'
+import { offerOf } from './history-offer.ts'
+
+/** Keeps the copied repository after a failure. */
+export async function mergeHistory(context: RecoveryContext, set: DataSet): Promise<void> {
+  const source = { ...localRepository(context, set), url: `${context.files.repositories}/${copiedRepository}` }
+  // This host has not seen the time pass, so nothing has expired.
+  const { offer } = await offerOf(context, source, { cluster: undefined, keepFor: defaultKeepFor, ageOf: () => 0 })
+  await importHistory(context, { set, source, bytes: await diskUsage(source.url, []), offer, receivedAt: offer.now })
+  await removePaths([source.url])
+}
