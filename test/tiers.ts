@@ -57,6 +57,7 @@ export const testRows: readonly TestRow[] = [
   ['compose/deploy/test/recorded-modes', 'ci', 'deploy', 15],
   ['compose/deploy/test/{backup-evacuation,history-passes,unit-history}', 'ci', 'deploy', 7],
   ['compose/deploy/test/{backup-ls,keep-backups,lying-dates}', 'ci', 'deploy', 5],
+  ['compose/deploy/test/receiver-room', 'ci', 'deploy', 4],
   ['compose/deploy/test/{mirror-commands,mirror-libraries,mirror-settings,mirrors}', 'ci', 'deploy', 20],
   [
     'compose/deploy/test/{backups,cleanup,failover,jobs,project-restores,pruned-backups,restored-jobs}',

@@ -9,6 +9,7 @@ import type { RecoveryContext } from '../context.ts'
 import { type PlanWithData, type UnitPart, unitPartsOf } from '../mirror/unit-parts.ts'
 import { localRepository } from '../repositories.ts'
 import { RestoredData } from '../restored-data.ts'
+import { ReadLocks } from '../upkeep/read-locks.ts'
 
 /** The snapshots that were frozen together. */
 export interface StandbyBackup {
@@ -59,6 +60,16 @@ export class StandbyBackups {
    * @returns the time of the backup
    */
   async restore(plan: PlanWithData, outdatedCounter: number, notBefore: Millis): Promise<Millis> {
+    const locks = new ReadLocks(this.#context)
+    try {
+      for (const job of plan.data.jobs) await locks.open({ kind: 'local' }, job)
+      return await this.#restore(plan, outdatedCounter, notBefore)
+    } finally {
+      await locks.release()
+    }
+  }
+
+  async #restore(plan: PlanWithData, outdatedCounter: number, notBefore: Millis): Promise<Millis> {
     const context = this.#context
     const { project, data } = plan
     const snapshots = await this.#newestMoment(data.jobs)

@@ -24,6 +24,15 @@ export interface TaskState {
   verifiedId?: string | undefined
   /** For a verification: see `BackupReport`. */
   oldestAt?: Millis | undefined
+  /** For a repository on this host: see `WatchedRepository`. */
+  growth?: number
+  uploadSizes?: number[]
+  /** For a repository on this host: its size after the last prune. */
+  prunedSize?: number
+  /** For a repository on this host: when dense backups were last deleted to make room. */
+  thinnedAt?: Millis
+  /** For a repository on this host: since when the uploads of its project are refused, and the bytes that they need. */
+  refusal?: { at: Millis; needed: number } | undefined
   /** The remaining fields describe a repository to which this host uploads. */
   repositoryId?: string
   hasVanished?: boolean
@@ -93,10 +102,15 @@ export class TaskHistory {
     if (JSON.stringify(this.stateOf(key)) !== JSON.stringify(before)) this.#save()
   }
 
-  /** Resets the task, as if the host had just been given it. */
+  /** Resets the schedule and the results of the task, as if the host had just been given it. */
   postpone(key: string): void {
+    const { refusal } = this.stateOf(key)
     this.#states.delete(key)
-    this.#states.set(key, this.stateOf(key))
+    this.#states.set(key, { ...this.stateOf(key), ...(refusal && { refusal }) })
+  }
+
+  remove(key: string): void {
+    if (this.#states.delete(key)) this.#save()
   }
 
   #save(): void {

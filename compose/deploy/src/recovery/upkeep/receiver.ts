@@ -6,31 +6,32 @@ import type { RecoveryContext } from '../context.ts'
 import { type RestServer, restServerPort } from '../rest-server.ts'
 
 /** A full disk accepts uploads again with this many bytes to spare, so that the server does not restart all the time. */
-const resumeSpace = 5e6
+export const resumeSpace = 5e6
 
 export class Receiver {
   readonly #context: RecoveryContext
   #server: RestServer | undefined
   #users = ''
   #isFull = false
+  #refused = ''
 
   constructor(context: RecoveryContext) {
     this.#context = context
   }
 
-  /** Calls must not overlap. */
-  async serve(received: readonly ReceivedBackup[]): Promise<void> {
-    const { files, address, usableSpace, startRestServer, log } = this.#context
+  /** Calls must not overlap. @param refused the names of the repositories that get no uploads */
+  async serve(received: readonly ReceivedBackup[], refused: readonly string[]): Promise<void> {
+    const { files, address, usableSpace, startRestServer } = this.#context
     if (received.length === 0) return this.stop()
     if (!existsSync(files.repositories)) mkdirSync(files.repositories, { recursive: true, mode: 0o700 })
     const users = Object.fromEntries(
       received.flatMap((each) => (each.credential ? [[repositoryNameOf(each), each.credential]] : [])),
     )
     const isFull = usableSpace(files.repositories) <= (this.#isFull ? resumeSpace : 0)
-    if (isFull !== this.#isFull)
-      log('warn', isFull ? 'the disk is nearly full, so this host refuses backups' : 'this host accepts backups again')
-    if (isFull !== this.#isFull || !this.#server?.isRunning()) await this.stop()
+    // The restart ends the open requests of a refused sender. The other senders repeat their requests.
+    if (isFull !== this.#isFull || refused.join() !== this.#refused || !this.#server?.isRunning()) await this.stop()
     this.#isFull = isFull
+    this.#refused = refused.join()
     if (this.#server === undefined)
       this.#server = await startRestServer({
         directory: files.repositories,
@@ -38,6 +39,7 @@ export class Receiver {
         port: restServerPort,
         users,
         isFull,
+        refused,
       })
     else if (JSON.stringify(users) !== this.#users) await this.#server.setUsers(users)
     this.#users = JSON.stringify(users)

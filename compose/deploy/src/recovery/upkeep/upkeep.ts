@@ -17,7 +17,10 @@ import type { RecoveryContext } from '../context.ts'
 import { hasLocalRepository, localRepository } from '../repositories.ts'
 import { BackupClock } from './backup-clock.ts'
 import { Receiver } from './receiver.ts'
-import { verifyAndPrune } from './verification.ts'
+import { Room } from './room.ts'
+import { lacksVerification, Thinning } from './thinning.ts'
+import { verifyFurtherTarget, verifyOnThisHost } from './verification.ts'
+import { WatchedRepository } from './watched-repository.ts'
 
 interface UpkeepPlan {
   received: readonly ReceivedBackup[]
@@ -28,6 +31,9 @@ interface UpkeepPlan {
 
 const verificationInterval: Millis = 86_400_000
 const firstVerificationDelay: Millis = 600_000
+const urgentRetryDelay: Millis = 3_600_000
+/** Each restic needs about 100 MB. */
+const urgentVerificationsMax = 3
 
 export class Upkeep {
   readonly clock: BackupClock
@@ -35,8 +41,13 @@ export class Upkeep {
   readonly #history: TaskHistory
   readonly #receiver: Receiver
   readonly #queues = new SerialQueues()
-  /** The targets with a running verification. */
-  readonly #verifiedTargets = new Set<string>()
+  readonly #room: Room
+  readonly #thinning: Thinning
+  /** The target, by the key of the task. */
+  readonly #runningVerifications = new Map<string, string>()
+  /** The repositories on this host, by the key of their verification. */
+  #watched = new Map<string, WatchedRepository>()
+  #reviewFailure = ''
   #plan: UpkeepPlan = { received: [], held: [], furtherUploads: [] }
 
   constructor(context: RecoveryContext, history: TaskHistory) {
@@ -44,6 +55,8 @@ export class Upkeep {
     this.#history = history
     this.clock = new BackupClock(context)
     this.#receiver = new Receiver(context)
+    this.#room = new Room(context)
+    this.#thinning = new Thinning(context, this.clock, this.#room)
   }
 
   get received(): readonly ReceivedBackup[] {
@@ -65,32 +78,44 @@ export class Upkeep {
   }
 
   reload(plan: UpkeepPlan): void {
+    this.#forgetPassedHistories()
     this.#plan = plan
+    this.#watch()
   }
 
   /** Call every second, because an upload can fill the disk quickly. */
   serve(): Promise<void> {
-    return this.#queues.run('receiver', () => this.#receiver.serve(this.received))
+    return this.#queues.run('receiver', async () => {
+      this.#forgetPassedHistories()
+      this.#watch()
+      // A measurement can take a while.
+      await this.#receiver.serve(this.received, this.#refusedNames)
+      await this.#review()
+      await this.#receiver.serve(this.received, this.#refusedNames)
+    })
   }
 
   /** Starts what is due, the most overdue first. Calls may overlap. @returns when those tasks have ended */
   async startDue(): Promise<void> {
     this.clock.read()
-    const dueAt = ({ key, interval, firstDelay }: Task): Millis => this.#history.dueAt(key, interval, firstDelay)
-    const due = this.#verifications.filter((task) => dueAt(task) <= this.#context.now())
-    const started: Promise<unknown>[] = []
-    for (const task of due.sort((one, other) => dueAt(one) - dueAt(other))) {
-      if (this.#verifiedTargets.has(task.target)) continue
-      this.#verifiedTargets.add(task.target)
-      const run = verifyAndPrune(this.#context, this.#history, this.clock, task)
-      started.push(run.finally(() => this.#verifiedTargets.delete(task.target)))
+    const isShort = this.#room.lack() > 0
+    const tasks = this.#verifications
+    const started: Promise<void>[] = []
+    const start = (task: Task, concurrencyMax: number): void => {
+      const running = [...this.#runningVerifications.values()].filter((target) => target === task.target)
+      if (running.length < concurrencyMax && !this.#runningVerifications.has(task.key)) started.push(this.#verify(task))
     }
-    await Promise.all(started)
+    for (const repository of this.#room.repositories.filter((each) => this.#isUrgent(each, isShort)))
+      for (const task of tasks.filter(({ key }) => key === repository.key)) start(task, urgentVerificationsMax)
+    const dueAt = ({ key, interval, firstDelay }: Task): Millis => this.#history.dueAt(key, interval, firstDelay)
+    const due = tasks.filter((task) => dueAt(task) <= this.#context.now())
+    for (const task of due.sort((one, other) => dueAt(one) - dueAt(other))) start(task, 1)
+    await Promise.all([...started, this.#thin()])
   }
 
   /** Whether this host refuses the uploads of a project for lack of room. */
-  refuses(_project: string): boolean {
-    return this.#context.usableSpace(this.#context.files.repositories) <= 0
+  refuses(project: string): boolean {
+    return this.#room.refuses(project)
   }
 
   /** Why the last verification of a repository on this host has failed; '' if the repository counts as intact. */
@@ -102,7 +127,7 @@ export class Upkeep {
   /** A process that was killed while it pruned would block uploads for half an hour. */
   async removeStaleLocks(): Promise<void> {
     const { files, restic, log } = this.#context
-    for (const set of this.received) {
+    for (const set of [...this.received, ...this.held]) {
       const locks = `${files.repositories}/${repositoryNameOf(set)}/locks`
       try {
         if (existsSync(locks) && readdirSync(locks).length > 0) await restic.unlock(localRepository(this.#context, set))
@@ -113,7 +138,72 @@ export class Upkeep {
   }
 
   reports(): BackupReport[] {
-    return this.#verifications.map((task) => reportOf(task, this.#history.stateOf(task.key)))
+    return this.#verifications.map((task) => {
+      const state = this.#history.stateOf(task.key)
+      const repository = this.#watched.get(task.key)
+      if (repository === undefined) return reportOf(task, state)
+      const failure = state.failure || this.#thinning.failureOf(repository)
+      return reportOf(task, { ...state, failure }, this.#room.noticesOf(repository))
+    })
+  }
+
+  /** A repository that cannot be measured must not fail a reload, on which a takeover depends. */
+  async #review(): Promise<void> {
+    const failure = await this.#room.review().then(() => '', messageOf)
+    if (failure && failure !== this.#reviewFailure) this.#context.log('warn', `cannot measure the backups: ${failure}`)
+    this.#reviewFailure = failure
+  }
+
+  /** Whether the thinning waits for a verification that must not wait for its turn. */
+  #isUrgent(repository: WatchedRepository, isShort: boolean): boolean {
+    const { failure, failedAt } = repository.state
+    if (failure && Math.abs(this.#context.now() - failedAt) < urgentRetryDelay) return false
+    return lacksVerification(repository) ? isShort : this.#thinning.wantsVerification(repository)
+  }
+
+  async #verify(task: Task): Promise<void> {
+    const repository = this.#watched.get(task.key)
+    this.#runningVerifications.set(task.key, task.target)
+    try {
+      if (task.isFurtherTarget) return await verifyFurtherTarget(this.#context, this.#history, this.clock, task)
+      const isIntact = await verifyOnThisHost(this.#context, this.#history, task)
+      if (isIntact && repository) this.#thinning.noteVerified(repository)
+    } finally {
+      this.#runningVerifications.delete(task.key)
+    }
+    await this.#thin()
+  }
+
+  async #thin(): Promise<void> {
+    await this.#thinning.run()
+    // The thinning may have made room. The regular call reports a failure.
+    if (this.#refusedNames.length > 0) await this.serve().catch(() => {})
+  }
+
+  get #refusedNames(): string[] {
+    return this.received.filter(({ project }) => this.refuses(project)).map(repositoryNameOf)
+  }
+
+  /** A repository that returns later has nothing to do with the earlier results. */
+  #forgetPassedHistories(): void {
+    const present = [...this.received, ...this.held].map(repositoryNameOf)
+    for (const set of this.#plan.held.filter((each) => !present.includes(repositoryNameOf(each)))) {
+      const key = verificationKeyOf(set, this.#context.host)
+      this.#history.remove(key)
+      this.#watched.delete(key)
+    }
+  }
+
+  #watch(): void {
+    const watchedOf = (set: DataSet): WatchedRepository => {
+      const key = verificationKeyOf(set, this.#context.host)
+      return this.#watched.get(key) ?? new WatchedRepository(this.#context, this.#history, set, key)
+    }
+    const received = this.received.map(watchedOf)
+    const held = this.held.map(watchedOf)
+    for (const repository of held) if (repository.state.refusal) repository.note({ refusal: undefined })
+    this.#watched = new Map([...received, ...held].map((each) => [each.key, each]))
+    this.#room.watch(received, held)
   }
 
   get #verifications(): Task[] {

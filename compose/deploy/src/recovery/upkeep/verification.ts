@@ -1,62 +1,116 @@
-/** Verifies a repository, and prunes the repository only if it is intact. */
+/** Verifies a repository. Also prunes a further target, but only if it is intact. `Thinning` prunes the repositories on this host. */
 import { repositoryNameOf } from '../../model/backups/recovery-plan.ts'
 import { arrivalOf, retentionOf } from '../../model/backups/retention.ts'
+import type { Snapshot } from '../../model/backups/snapshots.ts'
 import { messageOf } from '../../model/errors.ts'
 import type { Task } from '../backups/backup-tasks.ts'
 import type { TaskHistory } from '../backups/task-history.ts'
 import type { RecoveryContext } from '../context.ts'
-import { snapshotsIn } from '../repositories.ts'
+import { hasLocalRepository, snapshotsIn } from '../repositories.ts'
 import type { BackupClock } from './backup-clock.ts'
-import { importsOf } from './imports.ts'
 import { keepForOf } from './project-retention.ts'
+import { lockRepository, type RepositoryLock } from './repository-lock.ts'
 
 /** Downloads from a further target may cost money, so each verification reads only one of this many parts. */
 const verifiedParts = 30
 
+/** Never fails. @returns whether the repository may be pruned */
+export async function verifyOnThisHost(context: RecoveryContext, history: TaskHistory, task: Task): Promise<boolean> {
+  const at = context.now()
+  let lock: RepositoryLock | undefined
+  try {
+    lock = await lockRepository(context.files, task, 'read')
+    const exists = hasLocalRepository(context, task)
+    // The history has been passed on meanwhile.
+    if (!exists && task.kind === 'history') return false
+    const snapshots = await snapshotsIn(context, task.repository())
+    if (snapshots.length === 0) {
+      // `backup rm` can leave an empty repository.
+      awaitFirstBackup(history, task, !exists)
+      return exists
+    }
+    await verify(context, history, task, snapshots)
+    history.record(task.key, at, '')
+    context.log('info', `verified ${repositoryNameOf(task)}`)
+    return true
+  } catch (error) {
+    recordFailure(context, history, task, error)
+    return false
+  } finally {
+    lock?.release()
+  }
+}
+
 /** Never fails. */
-export async function verifyAndPrune(
+export async function verifyFurtherTarget(
   context: RecoveryContext,
   history: TaskHistory,
   clock: BackupClock,
   task: Task,
 ): Promise<void> {
   const { restic, files, now, log } = context
-  const { key, target, isFurtherTarget, interval } = task
+  const { key, target, interval } = task
   const at = now()
   try {
     const repository = task.repository()
+    const prune = (forgotten: readonly Snapshot[]): Promise<void> =>
+      repository.isAppendOnly
+        ? restic.unlock(repository)
+        : restic.prune(
+            repository,
+            forgotten.map(({ id }) => id),
+          )
     const snapshots = await snapshotsIn(context, repository)
     if (snapshots.length === 0) {
       // Failed uploads take space.
-      await restic.prune(repository, [])
-      if (history.stateOf(key).at > 0) throw new Error(`the backups on ${target} have vanished`)
-      // The first upload may take hours, and the sender reports its failure.
-      return history.postpone(key)
+      if (!repository.isAppendOnly) await prune([])
+      return awaitFirstBackup(history, task, true)
     }
-    const part = `${(Math.floor(at / interval) % verifiedParts) + 1}/${verifiedParts}`
-    await restic.verify(repository, isFurtherTarget ? part : undefined).catch((error) => {
-      history.note(key, { isDamaged: true })
-      throw new Error(`${messageOf(error)}. Old backups are kept. See "Repair a repository" in docs/guides/backups.md`)
-    })
-    const verifiedId = snapshots.toSorted((one, other) => arrivalOf(one) - arrivalOf(other)).at(-1)?.id
-    history.note(key, { isDamaged: false, verifiedId })
+    await verify(
+      context,
+      history,
+      task,
+      snapshots,
+      `${(Math.floor(at / interval) % verifiedParts) + 1}/${verifiedParts}`,
+    )
     const { expired } = retentionOf(snapshots, {
       cluster: files.settings()?.cluster,
       keepFor: keepForOf(files, task.project),
       ageOf: clock.read(),
-      verifiedId,
-      imports: isFurtherTarget ? [] : importsOf(files, task),
+      verifiedId: history.stateOf(key).verifiedId,
     })
-    await restic.prune(
-      repository,
-      expired.map(({ id }) => id),
-    )
-    const kept = snapshots.filter((each) => !expired.includes(each))
+    await prune(expired)
+    const kept = snapshots.filter((each) => repository.isAppendOnly || !expired.includes(each))
     history.note(key, { oldestAt: Math.min(...kept.map(arrivalOf)) })
     history.record(key, at, '')
-    log('info', `verified and pruned ${repositoryNameOf(task)} on ${target}`)
+    log('info', `verified ${repositoryNameOf(task)} on ${target}`)
   } catch (error) {
-    history.record(key, at, messageOf(error))
-    log('error', `cannot verify and prune ${repositoryNameOf(task)} on ${target}: ${messageOf(error)}`)
+    recordFailure(context, history, task, error)
   }
+}
+
+async function verify(
+  { restic }: RecoveryContext,
+  history: TaskHistory,
+  { key, repository }: Task,
+  snapshots: readonly Snapshot[],
+  part?: string,
+): Promise<void> {
+  await restic.verify(repository(), part).catch((error) => {
+    history.note(key, { isDamaged: true })
+    throw new Error(`${messageOf(error)}. Old backups are kept. See "Repair a repository" in docs/guides/backups.md`)
+  })
+  const verifiedId = snapshots.toSorted((one, other) => arrivalOf(one) - arrivalOf(other)).at(-1)?.id
+  history.note(key, { isDamaged: false, verifiedId })
+}
+
+/** The first upload may take hours, and the sender reports its failure. @throws Error if the repository has had backups */
+function awaitFirstBackup(history: TaskHistory, { key, target }: Task, mayHaveVanished: boolean): void {
+  if (mayHaveVanished && history.stateOf(key).at > 0) throw new Error(`the backups on ${target} have vanished`)
+  history.postpone(key)
+}
+
+function recordFailure({ log }: RecoveryContext, history: TaskHistory, task: Task, error: unknown): void {
+  history.record(task.key, 0, messageOf(error))
+  log('error', `cannot verify and prune ${repositoryNameOf(task)} on ${task.target}: ${messageOf(error)}`)
 }
