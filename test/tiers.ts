@@ -60,7 +60,7 @@ export const testRows: readonly TestRow[] = [
   ['compose/deploy/test/receiver-room', 'ci', 'deploy', 4],
   ['compose/deploy/test/{mirror-commands,mirror-libraries,mirror-settings,mirrors}', 'ci', 'deploy', 20],
   [
-    'compose/deploy/test/{backups,cleanup,failover,jobs,project-restores,pruned-backups,restored-jobs}',
+    'compose/deploy/test/{backups,cleanup,failover,jobs,project-restores,pruned-backups,redundant-copies,restored-jobs}',
     'ci',
     'deploy',
     20,

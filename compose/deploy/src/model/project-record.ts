@@ -67,6 +67,20 @@ export interface UncoveredData {
   lines?: string[] | undefined
 }
 
+export interface DataPlace {
+  host: string
+  path: string
+  /** The result of `placeIdentityOf`. */
+  id: string
+}
+
+/** Data that a move or a handover has copied completely before it was set aside. */
+export interface CopiedData extends Omit<DataPlace, 'path'> {
+  /** If the data was set aside after this time, it has been in use again. */
+  until: Millis
+  successor: DataPlace
+}
+
 export type RecordedContainer = Pick<ContainerSummary, 'Id' | 'Names' | 'Image' | 'Created' | 'Labels'> & {
   host: string
 }
@@ -108,6 +122,8 @@ export interface ProjectRecord {
   recoveryHosts?: Record<string, string>
   /** The hosts of the containers that a restore has replaced and that may still exist, by container ID. */
   replacedContainers?: Record<string, string>
+  /** Oldest first. The data may have been deleted since. */
+  copiedData?: CopiedData[]
 }
 
 export interface VolumeRecord {

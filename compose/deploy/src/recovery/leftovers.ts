@@ -11,6 +11,7 @@ import { union } from '../model/lists.ts'
 import { projectOfOldCopy } from '../model/moves/move-paths.ts'
 import { isSharedPath } from '../model/shared-data.ts'
 import type { RecoveryContext } from './context.ts'
+import { placeIdentityOf } from './place-identity.ts'
 import { diskUsage, removePaths } from './programs.ts'
 import { entriesOf, removeRepository, surveyRepository } from './repository-removal.ts'
 
@@ -19,6 +20,8 @@ export interface Leftover {
   /** The name of a volume, or a path on the host. */
   name: string
   size: number
+  /** The result of `placeIdentityOf`. Undefined on a host of release 0.8.0. */
+  id?: string | undefined
 }
 
 export interface LeftoverSearch {
@@ -44,9 +47,10 @@ export function leftoverOperations(context: RecoveryContext) {
     async listLeftovers(search: LeftoverSearch): Promise<Leftover[]> {
       const leftovers: Leftover[] = []
       for (const { kind, name, path } of await locate(context, search))
-        leftovers.push({ kind, name, size: await diskUsage(root + path, []) })
+        leftovers.push({ kind, name, size: await diskUsage(root + path, []), id: placeIdentityOf(root, path) })
       return leftovers
     },
+    identifyPlaces: (paths: readonly string[]): string[] => paths.map((path) => placeIdentityOf(root, path)),
     surveyRepository: (source: BackupSource, set: DataSet) => surveyRepository(context, source, set),
     /** @param checkedIds for a repository, the snapshots that may be deleted @returns false if the data is gone or needed */
     async removeLeftover(

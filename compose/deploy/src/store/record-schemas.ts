@@ -130,6 +130,16 @@ export const projectSchema = (project: string): z.ZodMiniType =>
     ),
     backupImages: z.optional(z.record(text, texts)),
     recoveryHosts: z.optional(textMap),
+    copiedData: z.optional(
+      z.array(
+        z.object({
+          host: text,
+          id: text,
+          until: z.number(),
+          successor: z.object({ host: text, path: text, id: text }),
+        }),
+      ),
+    ),
     replacedContainers: z.optional(z.record(containerId, text)),
   })
 

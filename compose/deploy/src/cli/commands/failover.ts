@@ -14,6 +14,7 @@ import { failoverLabel } from '../../model/failover/failover-policy.ts'
 import { unitsWith, unitTitle } from '../../model/failover/failover-records.ts'
 import { listOf } from '../../model/placement/wording.ts'
 import { serviceOf } from '../../operations/backups/backed-up-data.ts'
+import { identifyData, noteCompleteCopy } from '../../operations/cleanup/redundant-copies.ts'
 import { describeMirror, usableMirror } from '../../operations/failover/standby-mirror.ts'
 import { beginDeployment } from '../../operations/projects/deployment.ts'
 import type { LockedProject } from '../../operations/projects/locked-project.ts'
@@ -156,6 +157,7 @@ async function handOver(
   ]
   print([`Failing ${listOf(members)} of project ${project} over to ${standby.name}:`, ...lines].join('\n  - '))
   await confirm('Continue?', isConfirmed)
+  const formerData = owner && hasData ? await identifyData(deployment, owner, members) : undefined
   if (owner && before.members) {
     log(`${owner.name} is handing ${title} over, and continues if you interrupt this command`)
     await deployment.confirmLock()
@@ -167,7 +169,13 @@ async function handOver(
     })
   } else
     await swapHosts(resources, deployment, unit, before, owner && current && { host: owner, id: current.container.Id })
-  return untilTakenOver(resources, unit, standby, owner !== undefined)
+  const after = await untilTakenOver(resources, unit, standby, owner !== undefined)
+  if (formerData && after.epoch === before.epoch + 1 && after.takeovers[0]?.loss === 0) {
+    await noteCompleteCopy(deployment, formerData, standby)
+    // Without the record, `prune` only warns of the old data.
+    await deployment.save().catch(() => {})
+  }
+  return after
 }
 
 /** For an owner that is down, and for a service with labels, whose hosts may be too old for a handover. @param running the container, unless the owner is down */

@@ -1,7 +1,8 @@
 /** The paths that a move creates. They follow from the move's ID, so a record cannot substitute another directory. Pure. */
 
 import { posix } from 'node:path'
-import { rfc3339Time } from 'registry/go-time'
+import { parseRfc3339, rfc3339Time } from 'registry/go-time'
+import type { Millis } from 'registry/model'
 import type { MovedItem } from './move-record.ts'
 
 /** Part of each name that one move or restore creates. */
@@ -20,6 +21,12 @@ export function oldCopyPath(from: string, isMountPoint: boolean, id: string, vol
 /** The project whose data a volume or path holds, if `oldCopyPath` has chosen its name. */
 export const projectOfOldCopy = (name: string): string | undefined =>
   /\.rollcall-moved-([\w-]+)-\d{8}T\d{6}$/.exec(name)?.[1]
+
+/** When the move began, or when another operation set the data aside. */
+export function timeOfOldCopy(name: string): Millis | undefined {
+  const [, year, month, day, hour, minute, second] = /(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)$/.exec(name) ?? []
+  return parseRfc3339(`${year}-${month}-${day}T${hour}:${minute}:${second}Z`)
+}
 
 export function hasDerivedPaths(
   { from, to, staging, oldCopy, volume }: MovedItem,

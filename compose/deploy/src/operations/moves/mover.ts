@@ -26,6 +26,7 @@ import type { Resources } from '../../resources/resources.ts'
 import { requestFor } from '../../resources/volumes/volumes.ts'
 import { markedHosts } from '../../store/host-records.ts'
 import { inRegistry } from '../../store/records.ts'
+import { type DataPlaces, identifyData, noteCompleteCopy } from '../cleanup/redundant-copies.ts'
 import type { ProjectWithFailover } from '../failover/project-failover.ts'
 import { createCopy, prepareCopy } from '../relocation/container-copy.ts'
 import { listeningPorts, untilReady } from '../updates/readiness.ts'
@@ -56,7 +57,11 @@ export class Mover implements MoveActions {
   /** Why old containers, by ID, and old copies could not be taken out of use. */
   readonly #leftContainers = new Map<string, string>()
   readonly #leftItems = new Map<MovedItem, string>()
+  /** When the old containers had last started before the copy, by ID. */
+  readonly #lastStarts = new Map<string, string | true>()
   #isRetired = false
+  /** The data on the source. Undefined unless this command can tell that the target has all of its writes. */
+  #copiedData: DataPlaces | undefined
 
   constructor(context: MoveContext, move: MoveRecord, plan?: MovePlan) {
     this.#context = context
@@ -114,6 +119,12 @@ export class Mover implements MoveActions {
     const source = this.#host('source') as Host
     const target = this.#host('target') as Host
     resources.log(`Preparing ${target.name}`)
+    if (items.length > 0)
+      this.#copiedData = await identifyData(
+        deployment,
+        source,
+        containers.map(({ service }) => service),
+      )
     for (const original of originals) await prepareCopy(resources, deployment, original, target)
     for (const name of volumes) {
       if (await target.engine.volumes.find(name)) continue
@@ -195,6 +206,7 @@ export class Mover implements MoveActions {
       return (await Promise.all(all)).map(({ State }) => State.Running || State.StartedAt)
     }
     const stopped = await states()
+    for (const [at, { id }] of containers.entries()) this.#lastStarts.set(id, stopped[at] as string | true)
     for (const item of items) await this.#transfer(item, item.mode === 'write-once' ? 'rest' : undefined)
     if ((await states()).some((state, at) => state === true || state !== stopped[at]))
       throw new Refusal(`another program has started ${this.#move.service} on ${source.name} during the copy`)
@@ -265,6 +277,8 @@ export class Mover implements MoveActions {
         this.#leftContainers.set(id, `${problem}.`)
         continue
       }
+      if (container.State.Running || container.State.StartedAt !== this.#lastStarts.get(id))
+        this.#copiedData = undefined
       if (container.State.Running) {
         this.#context.deployment.warn(
           `another program has started ${name} on ${source.name}. What it wrote since is only in the old copy.`,
@@ -379,6 +393,9 @@ export class Mover implements MoveActions {
       await resources.records.changeVolume(name, (record) => record && movedVolume(record, this.#move))
     }
     const { record } = deployment.state
+    const successorHost = resources.hosts.all.find(({ name }) => name === target)
+    if (outcome === 'moved' && this.#copiedData && successorHost && this.faults.length === 0)
+      await noteCompleteCopy(deployment, this.#copiedData, successorHost)
     concludeIn(record, this.#move, outcome)
     for (const id of this.#leftContainers.keys())
       record.outdatedContainers = { ...record.outdatedContainers, [id]: source }
