@@ -53,6 +53,7 @@ export const testRows: readonly TestRow[] = [
   ['compose/deploy/test/{backup-moments,project-protection,restore-faults}', 'ci', 'deploy', 15],
   ['compose/deploy/test/{backup-modes,staged-modes}', 'ci', 'deploy', 15],
   ['compose/deploy/test/{earlier-disks,further-targets}', 'ci', 'deploy', 10],
+  ['compose/deploy/test/slow/{append-only,released-history}', 'ci', 'deploy', 15],
   ['compose/deploy/test/{unit-faults,unit-settings,units,unchanged-up}', 'ci', 'deploy', 20],
   ['compose/deploy/test/recorded-modes', 'ci', 'deploy', 15],
   ['compose/deploy/test/{backup-evacuation,history-passes,unit-history}', 'ci', 'deploy', 7],
