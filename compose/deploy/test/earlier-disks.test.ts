@@ -104,7 +104,20 @@ describe('a host that returns to an earlier disk', () => {
     )
   })
 
-  it('notices that without a restart, as after a snapshot that includes the memory', async () => {
+  it('lists nothing for the last backup of a handover, unless the process has just restarted', async () => {
+    const callsOfLastBackup = async (): Promise<string[]> => {
+      bench.restic.calls.length = 0
+      await bench.processes.get('host1')!.worker.backUpUnit(['shop.db'])
+      return bench.restic.calls
+    }
+    await bench.apply({ db })
+    await backUp('good')
+    assert.deepEqual(await callsOfLastBackup(), ['upload host2'])
+    await reboot(() => {})
+    assert.deepEqual(await callsOfLastBackup(), ['list host2', 'upload host2'])
+  })
+
+  it('notices the return without a restart, as after a snapshot that includes the memory', async () => {
     await bench.apply({ db })
     await backUp('good')
     const putBack = saveDisk(['counters'])

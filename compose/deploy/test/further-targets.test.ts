@@ -104,6 +104,20 @@ describe('a further target', () => {
   })
 
   describe('that is append-only', () => {
+    it('is verified but not thinned, until the command is repeated without the option', async () => {
+      await bench.expect(`backup target --append-only ${target}`)
+      await bench.apply({ db: service('db', '1h') })
+      await pass(1, minute)
+      for (let count = 0; count < 8; count++) await bench.expect('backup now shop')
+      await pass(9, 6 * hour)
+      const upkeep = bench.restic.calls.filter((call) => /^(verify|prune|forget|unlock) s3/.test(call))
+      assert.deepEqual(new Set(upkeep), new Set([`verify ${target}`, `unlock ${target}`]))
+      assert.equal(backupsOf('db', target).length, 18)
+      assertMentions(await bench.expect(`backup target ${target}`), 'no longer append-only')
+      await pass(4, 6 * hour)
+      assert.ok(backupsOf('db', target).length < 18)
+    })
+
     it('is refused if the hosts cannot delete their locks, which otherwise causes a warning', async () => {
       fail('testLocks', 'the locks stay')
       assertMentions(
