@@ -58,7 +58,7 @@ export const testRows: readonly TestRow[] = [
   ['compose/deploy/test/recorded-modes', 'ci', 'deploy', 15],
   ['compose/deploy/test/{backup-evacuation,history-passes,unit-history}', 'ci', 'deploy', 7],
   ['compose/deploy/test/{backup-ls,keep-backups,lying-dates}', 'ci', 'deploy', 5],
-  ['compose/deploy/test/receiver-room', 'ci', 'deploy', 4],
+  ['compose/deploy/test/{backup-remove,receiver-room}', 'ci', 'deploy', 4],
   ['compose/deploy/test/{mirror-commands,mirror-libraries,mirror-settings,mirrors}', 'ci', 'deploy', 20],
   [
     'compose/deploy/test/{backups,cleanup,failover,jobs,project-restores,pruned-backups,redundant-copies,restored-jobs}',
@@ -132,6 +132,7 @@ export const testRows: readonly TestRow[] = [
   ['compose/deploy/test/slow/{restic-faults,ssh-waits}', 'release', 'deploy', 70],
   ['compose/deploy/test/slow/{compose-orders,kept-logins,network-mounts,reflinks,restic}', 'release', 'deploy', 30],
   ['compose/deploy/test/slow/write-once-backups', 'release', 'deploy', 120],
+  ['compose/deploy/test/slow/restic-room', 'release', 'deploy', 20],
   ['registrator/test/paths', 'release', 'nat', 120],
   ['test/manual/on-loopback', 'release', 'manual', 30],
   ['registry/test/processes/{leaving,operator,protected-cluster}', 'release', 'agents', 50],

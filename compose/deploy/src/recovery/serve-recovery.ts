@@ -64,10 +64,13 @@ import type { RestServer } from './rest-server.ts'
 import { type DownloadedItem, onlyEntryOf, RestoredData } from './restored-data.ts'
 import { Stagings } from './staging.ts'
 import { transferProgress } from './transfer-progress.ts'
+import { removalOperations } from './upkeep/backup-removal.ts'
 import { saveKeepFor } from './upkeep/project-retention.ts'
+import { ReadLocks } from './upkeep/read-locks.ts'
 
 export type RecoveryOperations = ReturnType<typeof planOperations> &
   ReturnType<typeof restoreOperations> &
+  ReturnType<typeof removalOperations> &
   ReturnType<typeof leftoverOperations>
 
 /** Starts and stops the recovery process of this host. */
@@ -86,9 +89,11 @@ export async function serveRecovery(
 ): Promise<void> {
   const restored = new RestoredData(context)
   const servers: RestServer[] = []
+  const locks = new ReadLocks(context)
   const operations = {
     ...planOperations(context, process),
-    ...restoreOperations(channel, context, restored, servers),
+    ...restoreOperations(channel, context, restored, servers, locks),
+    ...removalOperations(context),
     ...leftoverOperations(context),
   }
   const withProgress = async (request: CallRequest): Promise<Reply> => {
@@ -108,7 +113,7 @@ export async function serveRecovery(
   try {
     await serveCalls(channel, { ...operations, withProgress })
   } finally {
-    await Promise.all([restored.discard(), ...servers.map((server) => server.stop())])
+    await Promise.all([restored.discard(), ...servers.map((server) => server.stop())]).finally(() => locks.release())
   }
 }
 
@@ -214,7 +219,13 @@ function planOperations(context: RecoveryContext, process: ProcessControl) {
   }
 }
 
-function restoreOperations(channel: Channel, context: RecoveryContext, restored: RestoredData, servers: RestServer[]) {
+function restoreOperations(
+  channel: Channel,
+  context: RecoveryContext,
+  restored: RestoredData,
+  servers: RestServer[],
+  locks: ReadLocks,
+) {
   const { files, engine, restic, host, address } = context
   return {
     /** The data sets of a project for which this host has a repository. */
@@ -223,10 +234,11 @@ function restoreOperations(channel: Channel, context: RecoveryContext, restored:
     repositoryBytes: (project: string) => repositoryBytes(context, project),
     indexedRepositories: async (url: string, project: string) => dataSetsIn(project, await indexedNames(context, url)),
     snapshots: (source: BackupSource, set: DataSet) => snapshotsIn(context, repositoryAt(context, source, set)),
-    readContainers: (source: BackupSource, set: DataSet, id: string) =>
-      restic.read(repositoryAt(context, source, set), id, containersFile),
+    readContainers: async (source: BackupSource, set: DataSet, id: string) =>
+      restic.read(await locks.open(source, set), id, containersFile),
     /** Lets another host read a local repository for as long as this helper runs. */
     async share(set: DataSet): Promise<BackupSource> {
+      await locks.open({ kind: 'local' }, set)
       const user = repositoryNameOf(set)
       const secret = randomBytes(32).toString('hex')
       const users = { [user]: htpasswdHash(secret) }
@@ -245,14 +257,14 @@ function restoreOperations(channel: Channel, context: RecoveryContext, restored:
     locate: (containers: readonly MountList[], volumes: readonly InspectedVolume[]) =>
       dataItemsOf(context, containers, volumes),
     users: async (items: readonly DataItem[]) => usersOf(context, await engine.containers.list({}), items),
-    download: (source: BackupSource, set: DataSet, snapshot: Snapshot, items: readonly DownloadedItem[]) =>
-      restored.download(set.project, repositoryAt(context, source, set), snapshot, items),
+    download: async (source: BackupSource, set: DataSet, snapshot: Snapshot, items: readonly DownloadedItem[]) =>
+      restored.download(set.project, await locks.open(source, set), snapshot, items),
     /** Stores a read-only mount of the backup among the contents of the project's revisions. @param path in the project */
     async downloadFiles(source: BackupSource, set: DataSet, id: string, path: string) {
       const directory = `${files.folder('downloads')}/${set.project}`
       await removePaths([directory])
       try {
-        await restic.download(repositoryAt(context, source, set), id, filesDirectoryOf(path), directory)
+        await restic.download(await locks.open(source, set), id, filesDirectoryOf(path), directory)
         return await keepDownloadedMount(
           context.root,
           set.project,
@@ -270,7 +282,7 @@ function restoreOperations(channel: Channel, context: RecoveryContext, restored:
     retire: (project: string, ids: readonly string[], modes?: HostDataModes | null) =>
       retireContainers(context, project, ids, modes ?? undefined),
     async archive(source: BackupSource, set: DataSet, id: string): Promise<void> {
-      for await (const chunk of restic.archive(repositoryAt(context, source, set), id)) await channel.sendFrame(chunk)
+      for await (const chunk of restic.archive(await locks.open(source, set), id)) await channel.sendFrame(chunk)
     },
   }
 }

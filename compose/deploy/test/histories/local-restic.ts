@@ -37,7 +37,7 @@ export function localRestic(servers: ResticDouble['servers'], targets: string): 
   })
 }
 
-function createRepository(path: string, password: string): void {
+export function createRepository(path: string, password: string): void {
   const [master, salt, cost] = [randomBytes(64), randomBytes(64), { N: 2, r: 1, p: 1 }]
   const part = (from: number, to: number): string => master.toString('base64', from, to)
   const data = seal(scryptSync(password, salt, 64, cost), {

@@ -1,4 +1,4 @@
-/** Reads the value of `--at`. */
+/** Reads the values of `--at` and of similar options. */
 import type { Millis } from 'registry/model'
 import { timeText } from '../../model/backups/backup-order.ts'
 import { durationIn } from '../../model/backups/backup-policy.ts'
@@ -20,11 +20,11 @@ export function parseTime(text: string, now: Millis): Millis | undefined {
   return age === undefined ? undefined : now - age
 }
 
-/** The value of `--at`. @throws UsageError */
-export function timeOption(text: string | undefined): Millis | undefined {
+/** The value of an option. @throws UsageError */
+export function timeOption(text: string | undefined, option = 'at'): Millis | undefined {
   const at = text === undefined ? undefined : parseTime(text, Date.now())
   if (text === undefined || at !== undefined) return at
   throw new UsageError(
-    `--at is ${JSON.stringify(text)}; expected a time such as 2030-01-02T03:04:05Z or "2030-01-02 03:04", or an age such as 2h`,
+    `--${option} is ${JSON.stringify(text)}; expected a time such as 2030-01-02T03:04:05Z or "2030-01-02 03:04", or an age such as 2h`,
   )
 }

@@ -59,6 +59,7 @@ const otherOperations: typeof longOperations = {
   removeJob: 'Removing a job',
   jobOutput: 'Reading the output',
   listLeftovers: 'Measuring old data',
+  removeSnapshots: 'Deleting backups',
   removeLeftover: 'Deleting old data',
 }
 
