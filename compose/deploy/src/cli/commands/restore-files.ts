@@ -8,6 +8,7 @@ import { pipeline } from 'node:stream/promises'
 import { print } from 'registrator/print'
 import type { Millis } from 'registry/model'
 import type { Host } from '../../engine/hosts.ts'
+import { likeliestFirst } from '../../model/backups/backup-arrivals.ts'
 import { chooseBackups } from '../../model/backups/backup-choice.ts'
 import { type Backup, describeBackup } from '../../model/backups/backup-order.ts'
 import type { DataSet } from '../../model/backups/recovery-plan.ts'
@@ -84,10 +85,7 @@ export async function fetchFiles(
 
 /** @param backups of one service, the newest first */
 function chooseSnapshot(backups: readonly Backup[], at: Millis | undefined, command: string): Backup {
-  const { service, dataHost, sizes, data } =
-    backups.find((each) => each.at === at) ??
-    backups.find((each) => each.at <= (at ?? Infinity)) ??
-    (backups[0] as Backup)
+  const { service, dataHost, sizes, data } = likeliestFirst(backups, at, Date.now())[0] as Backup
   const wanted = Object.keys(sizes).map((name) => ({
     key: data?.[name]?.key ?? '',
     title: `the data of ${service}`,

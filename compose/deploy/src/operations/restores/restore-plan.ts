@@ -3,6 +3,7 @@
 import type { Millis } from 'registry/model'
 import type { Host } from '../../engine/hosts.ts'
 import { sourcesOf } from '../../model/backups/backed-up-containers.ts'
+import { likeliestFirst } from '../../model/backups/backup-arrivals.ts'
 import { chooseBackups } from '../../model/backups/backup-choice.ts'
 import { type Backup, momentOf } from '../../model/backups/backup-order.ts'
 import type { InspectedVolume, NetworkRequest } from '../../model/docker-shapes.ts'
@@ -129,11 +130,7 @@ export async function planRestore(
   const resumed = state.record.restore?.moments
   const chosenBefore = at === undefined ? all.filter((each) => resumed?.includes(momentOf(each))) : []
   const backups = chosenBefore.length > 0 ? chosenBefore : all
-  const eligible = union(
-    backups.filter((each) => each.at === at),
-    backups.filter((each) => each.at <= (at ?? Infinity)),
-    backups,
-  )
+  const eligible = likeliestFirst(backups, at, Date.now())
   const reader = new ServiceVersions(resources, deployment)
   const versions =
     service && isInPlace(state, service, host) ? new Map() : await reader.latest(latest, eligible, service)
