@@ -122,6 +122,13 @@ describe('the backups in a prune', function () {
     await assertDeleted()
   })
 
+  it('are deleted although the same command has read them to find their images', async () => {
+    await backUp()
+    await bench.expect('compose down --volumes')
+    bench.restic.intercept = (call) => call.startsWith('read') && assert.fail('the description is unreadable')
+    await assertDeleted()
+  })
+
   it('are deleted after an older plugin has removed their volume', async () => {
     await backUp()
     await bench.expect('compose down --volumes')

@@ -2,7 +2,7 @@
 import { timeText } from '../../model/backups/backup-order.ts'
 import { sizeText } from '../../model/data-places.ts'
 import { timeOfOldCopy } from '../../model/moves/move-paths.ts'
-import type { Leftover } from '../../recovery/leftovers.ts'
+import type { Leftover } from '../../recovery/cleanup/leftovers.ts'
 import { table } from './tables.ts'
 
 export interface Item extends Omit<Leftover, 'kind'> {

@@ -10,7 +10,7 @@ import { modeOfMount } from '../../model/data-modes.ts'
 import { composeIdentity, projectLabel } from '../../model/labels.ts'
 import { timeOfOldCopy } from '../../model/moves/move-paths.ts'
 import { type CopiedData, type DataPlace, dataModesOn } from '../../model/project-record.ts'
-import type { Leftover } from '../../recovery/leftovers.ts'
+import type { Leftover } from '../../recovery/cleanup/leftovers.ts'
 import type { LockedProject } from '../projects/locked-project.ts'
 
 /** The data of some services on one host, by the container's name and the mount's target. */

@@ -11,9 +11,17 @@ import { type ContainerSpecification, isJob } from '../../model/revision.ts'
 import { serviceOf } from '../backups/backed-up-data.ts'
 import type { ProjectState } from '../projects/project-state.ts'
 import type { Original } from '../relocation/original.ts'
-import type { RestorePlan } from './restore-plan.ts'
-import { backupsOf } from './restored-items.ts'
+import { backupsOf, type RestoredItem } from './restored-items.ts'
 import type { ServiceVersions } from './service-versions.ts'
+
+/** The part of a `RestorePlan` that concerns jobs. */
+interface JobsInPlan {
+  service: string | undefined
+  restored: readonly RestoredItem[]
+  started: string[]
+  heldJobs: Map<string, RunState | undefined>
+  notes: string[]
+}
 
 interface Candidate {
   name: string
@@ -35,7 +43,7 @@ function candidateOf(container: Original | ContainerSpecification): Candidate {
 export async function holdJobs(
   { record }: ProjectState,
   reader: ServiceVersions,
-  plan: RestorePlan,
+  plan: JobsInPlan,
   originals: readonly Original[],
   affected: readonly (Original | ContainerSpecification)[],
 ): Promise<void> {
@@ -76,7 +84,7 @@ const isServer = ({ Labels, HostConfig }: Candidate, labels: readonly Labels[]):
 /** By service, in the first backup that knows this service. The backups of its own data come first. */
 async function statesInBackups(
   reader: ServiceVersions,
-  plan: RestorePlan,
+  plan: JobsInPlan,
   service: string,
 ): Promise<Map<string, RunState>> {
   const all = plan.restored.map(({ choice }) => choice.backup)

@@ -1,7 +1,7 @@
 /** Recognizes a directory or file of this host, also after it has been set aside by a rename. */
 import fs from 'node:fs'
-import { MountTable } from '../helper/files/mount-table.ts'
-import { placeOf } from '../helper/moves/survey.ts'
+import { MountTable } from '../../helper/files/mount-table.ts'
+import { placeOf } from '../../helper/moves/survey.ts'
 
 /** '' if the path has no content, or if other data could get the same identity. Touches no network mount. */
 export function placeIdentityOf(root: string, requested: string): string {

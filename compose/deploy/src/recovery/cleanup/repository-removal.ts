@@ -6,14 +6,14 @@ import {
   dataSetsIn,
   jsonFileIn,
   repositoryNameOf,
-} from '../model/backups/recovery-plan.ts'
-import { foreignReasonOf, type RepositoryContents } from '../model/backups/removed-backups.ts'
-import { snapshotOf } from '../model/backups/snapshots.ts'
-import type { RecoveryContext } from './context.ts'
-import { removePaths } from './programs.ts'
-import { hasLocalRepository, repositoryAt, requireSettings } from './repositories.ts'
-import { saveImports } from './upkeep/imports.ts'
-import { lockRepository } from './upkeep/repository-lock.ts'
+} from '../../model/backups/recovery-plan.ts'
+import { foreignReasonOf, type RepositoryContents } from '../../model/backups/removed-backups.ts'
+import { snapshotOf } from '../../model/backups/snapshots.ts'
+import type { RecoveryContext } from '../context.ts'
+import { removePaths } from '../programs.ts'
+import { hasLocalRepository, repositoryAt, requireSettings } from '../repositories.ts'
+import { saveImports } from '../upkeep/imports.ts'
+import { lockRepository } from '../upkeep/repository-lock.ts'
 
 /** @throws Error if the repository may have more than its list shows */
 export async function surveyRepository(
