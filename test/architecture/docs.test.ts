@@ -14,7 +14,7 @@ const packagePage = 'scripts/packages/npm-readme.md'
 
 /** Labels that only Rollcall sets. */
 const internalLabel =
-  /^rollcall\.(addresses|deploy|dns|files|former|generation|helper|move|network|recovery|replica|settings|sources|starter)(\.|$)/
+  /^rollcall\.(addresses|deploy|dns|files|finished|former|generation|helper|move|network|recovery|replica|settings|sources|starter)(\.|$)/
 
 describe('documents', () => {
   for (const [name, make] of Object.entries(referencePages)) {

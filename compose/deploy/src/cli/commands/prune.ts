@@ -120,6 +120,8 @@ function deleteItems(resources: Resources, items: readonly Item[]): Promise<bool
       const own = items.filter(({ projects }) => projects.includes(project))
       for (const image of images.filter(({ name }) => own.some((item) => item.name === name)))
         if (await releaseOldImage(resources, project, image)) print(`Deleted the image ${image.name}`)
+      // A helper that has read a backup for its images holds the repository's lock until the helper ends.
+      if (own.some(({ kind }) => kind === 'repository')) await locked.recovery.close()
       for (const [host, search] of searches)
         for (const item of own.filter((each) => each.kind !== 'image' && each.host === host.name)) {
           const { kind, name } = item

@@ -2,7 +2,12 @@
 import { posix } from 'node:path'
 import { MountTable } from '../../helper/files/mount-table.ts'
 import { isWithin } from '../../helper/protocol.ts'
-import { type BackupSource, type DataSet, dataSetsIn, repositoriesDirectory } from '../../model/backups/recovery-plan.ts'
+import {
+  type BackupSource,
+  type DataSet,
+  dataSetsIn,
+  repositoriesDirectory,
+} from '../../model/backups/recovery-plan.ts'
 import type { HostDataModes } from '../../model/data-modes.ts'
 import { deviceOf } from '../../model/data-places.ts'
 import type { InspectedVolume } from '../../model/docker-shapes.ts'
@@ -11,8 +16,8 @@ import { union } from '../../model/lists.ts'
 import { projectOfOldCopy } from '../../model/moves/move-paths.ts'
 import { isSharedPath } from '../../model/shared-data.ts'
 import type { RecoveryContext } from '../context.ts'
-import { placeIdentityOf } from './place-identity.ts'
 import { diskUsage, removePaths } from '../programs.ts'
+import { placeIdentityOf } from './place-identity.ts'
 import { entriesOf, removeRepository, surveyRepository } from './repository-removal.ts'
 
 export interface Leftover {
