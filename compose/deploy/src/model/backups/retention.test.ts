@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { defaultKeepFor, type RetentionFacts, retentionOf } from './retention.ts'
+import { defaultKeepFor, inOrderOfArrival, type RetentionFacts, retentionOf } from './retention.ts'
 import type { Snapshot } from './snapshots.ts'
 import { afterReading, certainAge, type UnseenTime } from './unseen-time.ts'
 
@@ -212,6 +212,30 @@ describe('the retention of backups, with wrong times,', () => {
       assert.ok(jumping.run(80 * day, 12 * hour).snapshots.length < 60, 'the thinning has stopped')
       assert.ok(jumping.ages.some((age) => age >= 30 * day && age < 38 * day))
     })
+
+  it("keeps a backup of each true day while the receiver's clock repeats three days", () => {
+    const history = month()
+    history.setReceiverError(-3 * day)
+    assert.equal(longestGap(history.run(4 * day).ages.filter((age) => age < 7 * day)), day)
+  })
+
+  it('thins the backups that arrived while the clock of the receiver was ahead', () => {
+    const history = month()
+    history.setReceiverError(10 * year)
+    history.run(2 * day, 20 * minute).setReceiverError(0)
+    const last = history.run(45 * day, 12 * hour).snapshots.at(-1)
+    assert.ok(history.ages[0]! < 40 * day)
+    assert.equal(history.snapshots.filter(({ arrivedAt }) => arrivedAt! > history.time).length, 0)
+    assert.equal(inOrderOfArrival(history.snapshots, (time) => history.time - time).at(-1), last)
+  })
+
+  it('lets no sender claim afterwards that former data has passed to another host', () => {
+    const history = new History().run(day)
+    const last = history.snapshots.at(-1)!
+    history.tags = { epoch: 2, data: dataWith('b') }
+    history.run(day).upload({ epoch: 1, host: 'other', data: { other: dataWith('a').data } })
+    assert.ok(history.run(60 * day, day).snapshots.includes(last))
+  })
 
   it('lets no sender displace its history with false dates and counters', () => {
     const honest = month()

@@ -33,8 +33,9 @@ interface Period {
   nameOf(time: Millis): number | string
 }
 
-/** Snapshots with the times that one clock has given them, the oldest first. */
-type Timeline = { snapshot: Snapshot; time: Millis }[]
+/** Snapshots with the times that one clock has given them, the earliest first. If a time is in the future, the other clock gives the age. */
+type Timeline = { snapshot: Snapshot; time: Millis; age: Millis }[]
+type AgeOf = RetentionFacts['ageOf']
 
 const hour: Millis = 3_600_000
 const day: Millis = 24 * hour
@@ -56,9 +57,9 @@ const months: Period = {
 export function retentionOf(all: readonly Snapshot[], facts: RetentionFacts): Retention {
   const { cluster, ageOf, verifiedId } = facts
   const ranked = all.filter((each) => !each.cluster || each.cluster === cluster).sort(newestFirst)
-  const arrivals = timelineOf(ranked, arrivalOf)
-  const dates = timelineOf(ranked, ({ at }) => at).filter(({ time }) => ageOf(time) >= 0)
-  const arrived = arrivals.map(({ snapshot }) => snapshot)
+  const arrivals = timelineOf(ranked, arrivalOf, ageOf)
+  const dates = timelineOf(ranked, ({ at }) => at, ageOf)
+  const arrived = inOrderOfArrival(ranked, ageOf)
   const lasting = new Set([
     ...ranked.slice(0, newestCount),
     ...ranked.filter(({ counter }) => counter !== undefined).slice(0, newestCount),
@@ -72,10 +73,10 @@ export function retentionOf(all: readonly Snapshot[], facts: RetentionFacts): Re
   const hourly = new Set(
     [arrivals, dates]
       .flatMap((timeline) => firstOfEach(hours, timeline, facts))
-      .flatMap(({ snapshot, time }) => (ageOf(time) < day + hour ? snapshot : [])),
+      .flatMap(({ snapshot, age }) => (age < day + hour ? snapshot : [])),
   )
   const others = arrived.filter((each) => !lasting.has(each) && !hourly.has(each))
-  const isRecent = (snapshot: Snapshot): boolean => ageOf(arrivalOf(snapshot)) < hour
+  const isRecent = (snapshot: Snapshot): boolean => ageAt(arrivalOf(snapshot), snapshot, ageOf) < hour
   return {
     expired: others.filter((each) => !isRecent(each)),
     dense: [...others.filter(isRecent), ...arrived.filter((each) => hourly.has(each) && !lasting.has(each))],
@@ -85,11 +86,20 @@ export function retentionOf(all: readonly Snapshot[], facts: RetentionFacts): Re
 /** A further target does not tell the time of arrival. */
 export const arrivalOf = ({ arrivedAt, at }: Snapshot): Millis => arrivedAt ?? at
 
-const timelineOf = (ranked: readonly Snapshot[], timeOf: (snapshot: Snapshot) => Millis): Timeline =>
-  ranked
-    .toReversed()
-    .map((snapshot) => ({ snapshot, time: timeOf(snapshot) }))
-    .sort((one, other) => one.time - other.time)
+/** The earliest first. */
+export const inOrderOfArrival = (snapshots: readonly Snapshot[], ageOf: AgeOf): Snapshot[] =>
+  timelineOf(snapshots, arrivalOf, ageOf)
+    .sort((one, other) => other.age - one.age)
+    .map(({ snapshot }) => snapshot)
+
+const timelineOf = (snapshots: readonly Snapshot[], timeOf: (each: Snapshot) => Millis, ageOf: AgeOf): Timeline =>
+  snapshots
+    .map((snapshot) => ({ snapshot, time: timeOf(snapshot), age: ageAt(timeOf(snapshot), snapshot, ageOf) }))
+    .sort((one, other) => one.time - other.time || newestFirst(other.snapshot, one.snapshot))
+
+/** @param time the arrival or the date of the snapshot */
+const ageAt = (time: Millis, snapshot: Snapshot, ageOf: AgeOf): Millis =>
+  ageOf(ageOf(time) >= 0 ? time : Math.min(snapshot.at, arrivalOf(snapshot)))
 
 function dailyAndOlder(timeline: Timeline, facts: RetentionFacts): Snapshot[] {
   const { keepFor } = facts
@@ -108,13 +118,11 @@ function reachingBack(span: Millis, period: Period, timeline: Timeline, facts: R
   const latestPeriods = [...new Set(past.map(({ time }) => period.nameOf(time)))]
     .reverse()
     .slice(0, Math.floor(span / period.length))
-  const beyondSpan = past.findLast(({ time }) => ageOf(time) >= span)
+  const beyondSpan = past.findLast(({ age }) => age >= span)
   return firsts
     .filter(
       (each) =>
-        ageOf(each.time) < span + period.length ||
-        each === beyondSpan ||
-        latestPeriods.includes(period.nameOf(each.time)),
+        each.age < span + period.length || each === beyondSpan || latestPeriods.includes(period.nameOf(each.time)),
     )
     .map(({ snapshot }) => snapshot)
 }
@@ -138,17 +146,18 @@ function lastOfFormerData(
   { ageOf, keepFor }: RetentionFacts,
 ): Snapshot[] {
   const keyOf = ({ epoch, data }: Snapshot): string => JSON.stringify([epoch, data])
-  const beforeOtherData = new Map<string, Snapshot>()
-  for (const [position, snapshot] of arrived.entries()) {
-    const next = arrived[position + 1]
-    const key = keyOf(snapshot)
-    if (next && keyOf(next) !== key && !beforeOtherData.has(key)) beforeOtherData.set(key, snapshot)
+  const firstChanges = new Map<string, { before: Snapshot; after: Snapshot }>()
+  for (const [position, before] of arrived.entries()) {
+    const after = arrived[position + 1]
+    const key = keyOf(before)
+    if (after && keyOf(after) !== key && !firstChanges.has(key)) firstChanges.set(key, { before, after })
   }
-  const lasts = [...Map.groupBy(ranked, keyOf).values()].flatMap((group) => group.slice(0, 1))
-  return lasts.flatMap((last, position) => {
-    const successor = lasts[position - 1]
-    if (successor && hasPassedOn(last, successor) && ageOf(arrivalOf(last)) >= keepFor) return []
-    return [last, beforeOtherData.get(keyOf(last)) ?? last]
+  return [...Map.groupBy(ranked, keyOf)].flatMap(([key, group]) => {
+    const last = group[0] as Snapshot
+    const change = firstChanges.get(key)
+    if (change === undefined) return [last]
+    const isBeyondReach = [last, change.before].every((each) => ageAt(arrivalOf(each), each, ageOf) >= keepFor)
+    return isBeyondReach && hasPassedOn(change.before, change.after) ? [] : [last, change.before]
   })
 }
 
