@@ -1,7 +1,9 @@
 /** What `backup ls` says about the reach, the size and the growth of backups. */
 import assert from 'node:assert/strict'
+import fs from 'node:fs'
 import { assertMentions } from '../../../test/mentions.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
+import { overviewOf } from './histories/bench-status.ts'
 import { target } from './project-bench.ts'
 import { UnitBench } from './unit-bench.ts'
 
@@ -92,6 +94,35 @@ describe('backup ls', function () {
     assert.equal((await summary()).REACH, '6 hours (nothing on another host)')
     await bench.expect('backup now shop')
     assert.match((await summary()).REACH!, /^6 hours \(\d+ seconds? on another host\)$/)
+  })
+
+  it('agrees with status about the earlier backups after a handover, until protect has copied them', async () => {
+    bench.settings = { failover: true, backup: '1d' }
+    await bench.protect({ ...bench.file, web: { volumes: ['uploads:/uploads'] } })
+    await bench.pass(120)
+    await bench.during(bench.expect('failover --yes shop'))
+    await bench.untilRoles('host2 host1 armed')
+    await bench.advance(60_000)
+    const status = async (): Promise<string> =>
+      (await overviewOf(bench)).Backups.slice(0, 1)
+        .map((row) => `${row.Status}: ${row.Text}`)
+        .join()
+    assert.match(await status(), /^warning: .* which reach back to .* are still on host2, .* reaches back to /)
+    assert.match((await summary()).REACH!, / on another host\)$/)
+    await bench.during(bench.expect('protect shop'))
+    await bench.advance(60_000)
+    const { REACH } = await summary()
+    assert.equal(await status(), `passing: stored on host1, reaching back ${REACH}`)
+    assert.doesNotMatch(await bench.expect('backup ls shop'), /NOTE|host2/)
+  })
+
+  it('shows the copies on two hosts in one row', async () => {
+    await bench.expect('compose up -d')
+    await backUp(0)
+    const [source, copy] = ['host2', 'host3'].map((host) => bench.contextOf(host).files.repositories)
+    fs.cpSync(source!, copy!, { recursive: true, preserveTimestamps: true })
+    bench.contextOf('host3').files.saveSettings(bench.contextOf('host2').files.settings()!)
+    assert.deepEqual((await bench.expect('backup ls shop')).match(/(?<=^db .*)host2.*/gm), ['host2, host3'])
   })
 
   it('does not ask a host of an older release for the size', async () => {

@@ -59,13 +59,13 @@ import {
   snapshotsIn,
   testLocks,
 } from './repositories.ts'
-import { repositoryBytes } from './repository-sizes.ts'
 import type { RestServer } from './rest-server.ts'
 import { type DownloadedItem, onlyEntryOf, RestoredData } from './restored-data.ts'
 import { Stagings } from './staging.ts'
 import { transferProgress } from './transfer-progress.ts'
 import { removalOperations } from './upkeep/backup-removal.ts'
 import { saveKeepFor } from './upkeep/project-retention.ts'
+import { repositoryBytes } from './upkeep/project-size.ts'
 import { ReadLocks } from './upkeep/read-locks.ts'
 
 export type RecoveryOperations = ReturnType<typeof planOperations> &

@@ -15,7 +15,7 @@ import { type RecoveryHosts, unableHost } from '../../resources/backups/recovery
 import type { Resources } from '../../resources/resources.ts'
 import { parseOperands, UsageError } from '../command-line.ts'
 import { confirm } from '../confirmation.ts'
-import { requireProject, titleOf } from './backup-operands.ts'
+import { requireProject, titleOf } from './backups/backup-operands.ts'
 import { table } from './tables.ts'
 import { timeOption } from './time-argument.ts'
 

@@ -12,9 +12,9 @@ import { readSettings, settingsVersion } from '../../resources/backups/backup-se
 import { RecoveryHosts } from '../../resources/backups/recovery-hosts.ts'
 import { type Resources, resourcesOf } from '../../resources/resources.ts'
 import { parseOperands, UsageError } from '../command-line.ts'
-import { list } from './backup-ls.ts'
-import { labelAdvice, requireProject, titleOf } from './backup-operands.ts'
 import { backupTarget } from './backup-target.ts'
+import { list } from './backups/backup-ls.ts'
+import { labelAdvice, requireProject, titleOf } from './backups/backup-operands.ts'
 
 export { requireProject }
 

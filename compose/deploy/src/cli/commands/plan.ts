@@ -35,7 +35,7 @@ import {
 } from '../../resources/images/project-images.ts'
 import { type Resources, resourcesOf } from '../../resources/resources.ts'
 import { UsageError } from '../command-line.ts'
-import { backupTables, plannedBackups } from './backup-table.ts'
+import { backupTables, plannedBackups } from './backups/backup-table.ts'
 import { parseComposeArguments } from './compose-arguments.ts'
 import { dataTables, plannedData } from './data-table.ts'
 import { failoverTables, plannedFailover } from './failover-table.ts'

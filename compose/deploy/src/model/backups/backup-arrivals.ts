@@ -22,7 +22,7 @@ export const delayOf = ({ at, arrivedAt = at }: Dated): Millis => arrivedAt - at
 export const isMisdated = (backup: Dated): boolean => Math.abs(delayOf(backup)) > delayMax
 
 /** For equal dates. A further target does not tell the arrival, so its backups come after the punctual ones, and before the late ones. */
-export const earliestFirst = (one: Dated, other: Dated): number =>
+const earliestFirst = (one: Dated, other: Dated): number =>
   (one.arrivedAt ?? one.at + delayMax) - (other.arrivedAt ?? other.at + delayMax)
 
 /** Leaves out the later uploads that have the tags of the backup. A further target with several such uploads counts only as the last resort. */

@@ -1,9 +1,9 @@
 /** What the commands for backups say about their projects and services. */
-import { backupLabel } from '../../model/backups/backup-policy.ts'
-import type { DataSet } from '../../model/backups/recovery-plan.ts'
-import { PluginError } from '../../model/errors.ts'
-import type { ProjectRecord } from '../../model/project-record.ts'
-import type { Resources } from '../../resources/resources.ts'
+import { backupLabel } from '../../../model/backups/backup-policy.ts'
+import type { DataSet } from '../../../model/backups/recovery-plan.ts'
+import { PluginError } from '../../../model/errors.ts'
+import type { ProjectRecord } from '../../../model/project-record.ts'
+import type { Resources } from '../../../resources/resources.ts'
 
 export const labelAdvice = `Add a label such as "${backupLabel}: 1h" to the service, and run "docker rollcall compose up -d".`
 

@@ -1,15 +1,15 @@
 /** The backups in the output of `plan`. */
 import { ageText, newestBackupTime } from 'registry/backup-reports'
-import { timeText } from '../../model/backups/backup-order.ts'
-import { backupPolicyOf, intervalText } from '../../model/backups/backup-policy.ts'
-import { dataSettingsOf } from '../../model/data-settings.ts'
-import { defaultBackupOf, serviceDefaultsOf } from '../../model/failover/service-defaults.ts'
-import { dataMountsOf } from '../../model/placement/project-data.ts'
-import { servicesWithData } from '../../operations/backups/backup-obstacles.ts'
-import { reportedBackups } from '../../resources/backups/backup-list.ts'
-import type { Resources } from '../../resources/resources.ts'
-import type { LocalProject } from './local-project.ts'
-import { table } from './tables.ts'
+import { timeText } from '../../../model/backups/backup-order.ts'
+import { backupPolicyOf, intervalText } from '../../../model/backups/backup-policy.ts'
+import { dataSettingsOf } from '../../../model/data-settings.ts'
+import { defaultBackupOf, serviceDefaultsOf } from '../../../model/failover/service-defaults.ts'
+import { dataMountsOf } from '../../../model/placement/project-data.ts'
+import { servicesWithData } from '../../../operations/backups/backup-obstacles.ts'
+import { reportedBackups } from '../../../resources/backups/backup-list.ts'
+import type { Resources } from '../../../resources/resources.ts'
+import type { LocalProject } from '../local-project.ts'
+import { table } from '../tables.ts'
 
 interface PlannedBackup {
   /** After `up`. Null if the service gets no backups. */
