@@ -101,11 +101,13 @@ Changes data only with --with-data, and never repeats a migration.`,
   ],
   backup: [
     'COMMAND',
-    'Make and list backups of the data of services',
+    'Make, list and delete backups of the data of services',
     `Commands:
   now PROJECT [SERVICE...]       Make a backup now
   ls                             Show the reach, size and growth of each project's backups
   ls PROJECT [SERVICE...]        List the backups
+  rm OPTIONS PROJECT [SERVICE...]
+                                 Delete chosen backups, also on a full disk
   password                       Show the password, which a restore without this cluster needs
   target                         List the further targets
   target s3:URL                  Also send all backups to S3. Reads AWS_ACCESS_KEY_ID,
@@ -116,6 +118,13 @@ Changes data only with --with-data, and never repeats a migration.`,
   target --interval 1d URL       Send backups to this target less often than to the other host
   target --read-only URL         Only restore from a target, such as in a recovery drill
   target --remove URL            Stop sending backups to a target. Deletes no backup`,
+    `Options of "rm":
+  --at TIME        The backup with exactly this time in "backup ls"
+  --before TIME    The backups from before this time
+  --after TIME     The backups that have arrived on a host after this time
+  --from PLACE     Only the copies on this host, or at the target with this URL
+  --dry-run        Only list what would be deleted
+  -y, --yes        Do not ask for confirmation`,
     `To turn backups on, give a service the label rollcall.backup with an interval such as 1h, or set
 ROLLCALL_BACKUP in the project's .env, and run "docker rollcall compose up -d".`,
   ],
@@ -192,6 +201,7 @@ until you readmit it. With --restore, a standby first takes over if its mirror i
 export const backupUsages: ReadonlyMap<string, string> = new Map([
   ['now', 'PROJECT [SERVICE...]'],
   ['ls', '[PROJECT] [SERVICE...]'],
+  ['rm', '[--at TIME] [--before TIME] [--after TIME] [--from HOST] [--dry-run] [--yes] PROJECT [SERVICE...]'],
   ['password', ''],
   ['target', '[--remove] [--read-only] [--append-only] [--interval DURATION] [--identity FILE] [URL]'],
 ])

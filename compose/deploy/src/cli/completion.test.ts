@@ -5,7 +5,8 @@ describe("the plugin's shell completion", () => {
   const engines = { ROLLCALL_ENGINES: 'host1=unix:///nonexistent,host2=unix:///nonexistent,hostless=none' }
   for (const [line, expected] of [
     ['re', 'restore readmit :4'],
-    ['backup ', 'now ls password target :4'],
+    ['backup ', 'now ls rm password target :4'],
+    ['backup rm --b', '--before :4'],
     ['backup target --identity ', ':0'],
     ['ui --no-open -', '--port --help :4'],
     ['protect --a', '--accept-data :4'],

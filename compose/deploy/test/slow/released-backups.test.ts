@@ -52,8 +52,8 @@ for (const recording of recoveryRecordings) {
 
     it('are listed with their revisions, on a host and on S3', async () => {
       assert.equal(await bench.type('backup ls shop'), 0, bench.report())
-      const rows = bench.log
-        .join('\n')
+      const [list = ''] = bench.log.join('\n').split('\n\nPROJECT ')
+      const rows = list
         .split('\n')
         .slice(1)
         .map((line) => line.split(/ {2,}/))

@@ -17,7 +17,7 @@ the plugin's command line shows its help:
       jobs        List and run scheduled jobs, and show their output
       prune       Delete old images, old data, and the backups of removed projects
       notify      Send the problems of the cluster to your phone or chat
-      backup      Make and list backups of the data of services
+      backup      Make, list and delete backups of the data of services
       restore     Restore the data of a project or a service, also if its host is gone
       failover    Let the standby of a project's data, or of a service, take over now
       protect     Prepare the standbys again, such as after a host has joined

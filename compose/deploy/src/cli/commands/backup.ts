@@ -1,4 +1,4 @@
-/** `docker rollcall backup`: makes and lists backups, and shows the password. */
+/** `docker rollcall backup`: makes, lists and deletes backups, and shows the password. */
 import { print } from 'registrator/print'
 import type { Cluster } from '../../engine/cluster.ts'
 import { timeText } from '../../model/backups/backup-order.ts'
@@ -12,6 +12,7 @@ import { readSettings, settingsVersion } from '../../resources/backups/backup-se
 import { RecoveryHosts } from '../../resources/backups/recovery-hosts.ts'
 import { type Resources, resourcesOf } from '../../resources/resources.ts'
 import { parseOperands, UsageError } from '../command-line.ts'
+import { removeBackups } from './backup-remove.ts'
 import { backupTarget } from './backup-target.ts'
 import { list } from './backups/backup-ls.ts'
 import { labelAdvice, requireProject, titleOf } from './backups/backup-operands.ts'
@@ -23,9 +24,17 @@ export async function backup(
   [action = '', ...args]: string[],
   resources = resourcesOf(cluster),
 ): Promise<number> {
-  const actions = { now: backUpNow, ls: list, list, password: showPassword, target: backupTarget }
+  const actions = {
+    now: backUpNow,
+    ls: list,
+    list,
+    rm: removeBackups,
+    remove: removeBackups,
+    password: showPassword,
+    target: backupTarget,
+  }
   if (!Object.hasOwn(actions, action))
-    throw new UsageError(`backup requires now, ls, password or target${action && `, and received "${action}"`}`)
+    throw new UsageError(`backup requires now, ls, rm, password or target${action && `, and received "${action}"`}`)
   const recovery = new RecoveryHosts(resources)
   return actions[action as keyof typeof actions](resources, recovery, args).finally(() => recovery.close())
 }
