@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { assertMentions } from '../../../test/mentions.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
-import { removeBackups } from '../src/cli/commands/backup-remove.ts'
+import { removeBackups } from '../src/cli/commands/backups/backup-remove.ts'
 import { timeText } from '../src/model/backups/backup-order.ts'
 import { type Snapshot, type SnapshotFacts, tagsOf } from '../src/model/backups/snapshots.ts'
 import { localRepository, repositoryAt, snapshotsIn } from '../src/recovery/repositories.ts'

@@ -12,10 +12,10 @@ import { readSettings, settingsVersion } from '../../resources/backups/backup-se
 import { RecoveryHosts } from '../../resources/backups/recovery-hosts.ts'
 import { type Resources, resourcesOf } from '../../resources/resources.ts'
 import { parseOperands, UsageError } from '../command-line.ts'
-import { removeBackups } from './backup-remove.ts'
 import { backupTarget } from './backup-target.ts'
 import { list } from './backups/backup-ls.ts'
 import { labelAdvice, requireProject, titleOf } from './backups/backup-operands.ts'
+import { removeBackups } from './backups/backup-remove.ts'
 
 export { requireProject }
 
