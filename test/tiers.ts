@@ -130,7 +130,12 @@ export const testRows: readonly TestRow[] = [
   ['compose/deploy/test/slow/laptop', 'release', 'deploy', 60],
   ['compose/deploy/test/slow/log-pages', 'release', 'web', 15],
   ['compose/deploy/test/slow/{restic-faults,ssh-waits}', 'release', 'deploy', 70],
-  ['compose/deploy/test/slow/{compose-orders,kept-logins,network-mounts,reflinks,restic}', 'release', 'deploy', 30],
+  [
+    'compose/deploy/test/slow/{compose-orders,history-passes,kept-logins,network-mounts,reflinks,restic}',
+    'release',
+    'deploy',
+    30,
+  ],
   ['compose/deploy/test/slow/write-once-backups', 'release', 'deploy', 120],
   ['compose/deploy/test/slow/restic-room', 'release', 'deploy', 20],
   ['registrator/test/paths', 'release', 'nat', 120],

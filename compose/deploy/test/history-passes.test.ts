@@ -5,7 +5,7 @@ import { mock } from 'node:test'
 import { assertMentions } from '../../../test/mentions.ts'
 import { until } from '../../../test/until.ts'
 import { timeText } from '../src/model/backups/backup-order.ts'
-import { importsOf } from '../src/recovery/upkeep/imports.ts'
+import { importsOf, saveImports } from '../src/recovery/upkeep/imports.ts'
 import { put } from './file-site.ts'
 import { arrivalsOn, hostsWithRepository, repositoryOn, strandedNoticesOf } from './passed-histories.ts'
 import { ProjectBench } from './project-bench.ts'
@@ -155,6 +155,20 @@ describe('the history of a service', () => {
     fs.utimesSync(`${repositoryOn(bench, 'host1')}/snapshots/${Object.keys(direct)[0]}`, 1000, 1000)
     assert.equal(await passNow(), '')
     assertOnlyOn('host3', direct)
+  })
+
+  it("keeps the holder's imports apart from its uploads", async () => {
+    saveImports(bench.contextOf('host1').files, set, [Object.keys(early).slice(0, 1)])
+    await drainReceiver()
+    assert.equal(await passNow(), '')
+    const sizes = importsOf(bench.contextOf('host3').files, set).map((ids) => ids.length)
+    assert.deepEqual(sizes, [1, 1])
+  })
+
+  it('fails protect while its holder is unreachable', async () => {
+    await drainReceiver()
+    bench.cutPower('host1')
+    assertMentions(await bench.expect('protect', 1), 'host1 has earlier backups')
   })
 
   it('is kept if a snapshot arrives during the copy', async () => {

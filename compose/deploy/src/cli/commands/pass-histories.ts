@@ -1,7 +1,9 @@
 /** Lets the hosts pass the repositories that they no longer receive on to the receivers at once. The hosts copy without the project's lock. */
 import { print } from 'registrator/print'
+import type { Host } from '../../engine/hosts.ts'
 import { messageOf } from '../../model/errors.ts'
 import { beginDeployment } from '../../operations/projects/deployment.ts'
+import { reportedBackups } from '../../resources/backups/backup-list.ts'
 import { RecoveryHosts } from '../../resources/backups/recovery-hosts.ts'
 import type { Resources } from '../../resources/resources.ts'
 
@@ -15,30 +17,19 @@ interface Holders {
 export async function passHistories(resources: Resources, only: Holders): Promise<boolean[]> {
   const results: boolean[] = []
   const recovery = new RecoveryHosts(resources)
-  const fail = (message: string): void => {
-    resources.log(`Error: ${message}`)
-    results.push(false)
-  }
   try {
     for (const [project, { recoveryHosts = {}, backups }] of await resources.records.projects()) {
       if (!backups || (only.project ?? project) !== project) continue
-      const hosts = (await recovery.knowingMirrors()).filter(
-        ({ name }) => name in recoveryHosts && (only.host ?? name) === name,
-      )
+      const busyHosts = Object.values(backups).flatMap(({ host, receiver }) => [host, receiver?.name])
       let hasIdleHost = false
-      for (const host of hosts) {
-        const outcomes = await recovery.call(host, 'passHistories', project).catch((error) => {
-          fail(`cannot pass on the earlier backups of project ${project}: ${messageOf(error)}`)
-          return []
+      for (const host of resources.hosts.all) {
+        if (!(host.name in recoveryHosts) || (only.host ?? host.name) !== host.name) continue
+        const passes = await passFrom(resources, recovery, host, project).catch((error) => {
+          resources.log(`Error: cannot pass on the earlier backups of project ${project}: ${messageOf(error)}`)
+          return [false]
         })
-        for (const { name, receiver, failure } of outcomes) {
-          if (failure) fail(`${host.name} cannot pass the earlier backups of ${name} on to ${receiver}: ${failure}.`)
-          else {
-            print(`${project}: ${host.name} has passed the earlier backups of ${name} on to ${receiver}.`)
-            results.push(true)
-            hasIdleHost ||= !Object.values(backups).some((each) => [each.host, each.receiver?.name].includes(host.name))
-          }
-        }
+        results.push(...passes)
+        hasIdleHost ||= passes.includes(true) && !busyHosts.includes(host.name)
       }
       // Removes the plan and the process that a host had only for its histories.
       if (hasIdleHost) await rewriteBackupPlans(resources, project)
@@ -47,6 +38,27 @@ export async function passHistories(resources: Resources, only: Holders): Promis
     await recovery.close()
   }
   return results
+}
+
+async function passFrom(
+  resources: Resources,
+  recovery: RecoveryHosts,
+  host: Host,
+  project: string,
+): Promise<boolean[]> {
+  if (!(await recovery.knowingMirrors()).includes(host)) {
+    const reports = resources.hosts.failureOf(host) ? await reportedBackups(resources) : []
+    if (reports.some((each) => each.kind === 'history' && each.project === project && each.host === host.name))
+      throw new Error(`${host.name} has earlier backups, but is unreachable. Run the command again when it is back`)
+    return []
+  }
+  const outcomes = await recovery.call(host, 'passHistories', project)
+  for (const { name, receiver, failure } of outcomes) {
+    if (failure)
+      resources.log(`Error: ${host.name} cannot pass the earlier backups of ${name} on to ${receiver}: ${failure}.`)
+    else print(`${project}: ${host.name} has passed the earlier backups of ${name} on to ${receiver}.`)
+  }
+  return outcomes.map(({ failure }) => failure === '')
 }
 
 /** Also finds the holders that the record does not name. Prints a failure. @returns whether the hosts have their plans */

@@ -129,7 +129,10 @@ async function copyWhileRoomLasts(
   const ids = missing.map(({ id }) => id)
   await restic
     .copy(repository, source, ids, AbortSignal.any(signal ? [signal, shortage.signal] : [shortage.signal]))
-    .catch((error) => Promise.reject(isShort() ? new DiskShortage(noRoom) : error))
+    .catch((error) => {
+      if (error instanceof DiskShortage || isShort()) throw new DiskShortage(noRoom)
+      throw new Error(`the copy from ${source.title} has failed: ${messageOf(error)}. Check the disks of both hosts`)
+    })
     .finally(() => clearInterval(timer))
 }
 

@@ -3,10 +3,12 @@ import { hash } from 'node:crypto'
 import fs from 'node:fs'
 import type { Millis } from 'registry/model'
 import * as z from 'zod/mini'
+import { repositoriesDirectory } from '../../model/backups/recovery-plan.ts'
 import { type RetentionFacts, retentionOf } from '../../model/backups/retention.ts'
 import { type ResticSnapshot, snapshotOf } from '../../model/backups/snapshots.ts'
 import type { RecoveryContext } from '../context.ts'
 import type { Repository } from '../restic.ts'
+import { onFailure } from '../restic-process.ts'
 
 export const offerSchema = z.object({
   /** By the holder's clock. */
@@ -43,7 +45,13 @@ export async function offerOf(
   facts: RetentionFacts,
 ): Promise<{ offer: HistoryOffer; ids: string[] }> {
   const ids = snapshotIdsIn(repository)
-  const listed = await restic.list(repository)
+  const listed = await restic.list(repository).catch(
+    onFailure('wrongPassword', () => {
+      throw new Error(
+        `the backup password does not open the repository. Add the backup password with "restic key add", or move the repository out of ${repositoriesDirectory}`,
+      )
+    }),
+  )
   const unreadable = ids.find((id) => !listed.some((each) => each.id === id))
   if (unreadable !== undefined) throw new DamagedHistory(`restic cannot read the snapshot ${unreadable.slice(0, 8)}`)
   const all = listed.map((each) => ({
