@@ -1,6 +1,6 @@
 /** Connects one port of the recovery processes in memory, such as that of the mirrors. TLS runs as in the product. */
 import { type Duplex, duplexPair } from 'node:stream'
-import type { PeerNetwork } from '../src/recovery/peer-connections.ts'
+import type { PeerNetwork } from '../src/recovery/peers/peer-connections.ts'
 
 export class MirrorLinks {
   /** What the owners have sent. */

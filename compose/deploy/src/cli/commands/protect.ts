@@ -13,7 +13,7 @@ import { listJobs } from '../../store/job-records.ts'
 import { parseOperands, UsageError } from '../command-line.ts'
 import { acceptData } from './accept-data.ts'
 import { requireProject } from './backup.ts'
-import { passHistories, rewriteBackupPlans } from './pass-histories.ts'
+import { passHistories, rewriteBackupPlans } from './backups/pass-histories.ts'
 
 /** Exits with status 1 if a project lacks a standby or backups that it asks for, or if a history cannot reach its receiver. */
 export async function protect(cluster: Cluster, args: string[], resources = resourcesOf(cluster)): Promise<number> {

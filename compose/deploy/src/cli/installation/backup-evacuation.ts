@@ -20,8 +20,8 @@ import { isProjectName, projectsDirectory } from '../../model/host-paths.ts'
 import { dataOnHost } from '../../model/recorded-data.ts'
 import { RecoveryHosts } from '../../resources/backups/recovery-hosts.ts'
 import type { Resources } from '../../resources/resources.ts'
+import { passHistories, rewriteBackupPlans } from '../commands/backups/pass-histories.ts'
 import { hostNamed } from '../commands/hosts.ts'
-import { passHistories, rewriteBackupPlans } from '../commands/pass-histories.ts'
 import type { Server } from './servers.ts'
 
 type Shell = Pick<Server, 'name' | 'machine'>

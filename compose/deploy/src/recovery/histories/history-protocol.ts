@@ -10,7 +10,7 @@ import * as z from 'zod/mini'
 import { Channel, ChannelClosed } from '../../helper/channel.ts'
 import { messageOf } from '../../model/errors.ts'
 import type { RecoveryContext } from '../context.ts'
-import { acceptWithKey, connectWithKey } from '../peer-connections.ts'
+import { acceptWithKey, connectWithKey } from '../peers/peer-connections.ts'
 import { requireSettings } from '../repositories.ts'
 import { offerSchema } from './history-offer.ts'
 

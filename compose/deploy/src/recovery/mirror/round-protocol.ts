@@ -7,7 +7,7 @@ import { createHmac } from 'node:crypto'
 import type { Duplex } from 'node:stream'
 import type { TLSSocket } from 'node:tls'
 import type { Millis } from 'registry/model'
-import { acceptWithKey, connectWithKey } from '../peer-connections.ts'
+import { acceptWithKey, connectWithKey } from '../peers/peer-connections.ts'
 import type { BlockSums } from '../trees/block-sums.ts'
 import type { Metadata } from '../trees/tree.ts'
 
