@@ -8,9 +8,10 @@ import { type DataSet, repositoryNameOf } from '../../model/backups/recovery-pla
 import { sizeText } from '../../model/data-places.ts'
 import { messageOf } from '../../model/errors.ts'
 import type { RecoveryContext } from '../context.ts'
-import { diskUsage, flushFiles, removePaths } from '../programs.ts'
+import { flushFiles, removePaths } from '../programs.ts'
 import { hasLocalRepository, localRepository } from '../repositories.ts'
 import type { Repository } from '../restic.ts'
+import { directorySize } from '../upkeep/directory-size.ts'
 import { importsOf, saveImports } from '../upkeep/imports.ts'
 import { lockIdleRepository, lockRepository } from '../upkeep/repository-lock.ts'
 import {
@@ -22,7 +23,7 @@ import {
   snapshotIdsIn,
 } from './history-offer.ts'
 
-export interface ImportRequest {
+interface ImportRequest {
   set: DataSet
   /** Has the password of this host's repositories. */
   source: Repository
@@ -113,7 +114,7 @@ async function copyWhileRoomLasts(
   const spare = room * spareShare
   const noRoom = `${host} has ${sizeText(room)} of room, and the history takes up to ${sizeText(bytes)}. Free some space there`
   const isShort = (): boolean => usableSpace(repository.url) <= spare || refusesUploads?.() === true
-  if (isShort() || bytes - (await diskUsage(repository.url, [])) > room - spare) throw new Error(noRoom)
+  if (isShort() || bytes - (await directorySize(repository.url)) > room - spare) throw new Error(noRoom)
   const shortage = new AbortController()
   const countBefore = snapshotIdsIn(repository).length
   const watch = (): void => {

@@ -4,8 +4,9 @@ import { copiedRepository } from '../../model/backups/copied-repository.ts'
 import type { DataSet } from '../../model/backups/recovery-plan.ts'
 import { defaultKeepFor } from '../../model/backups/retention.ts'
 import type { RecoveryContext } from '../context.ts'
-import { diskUsage, removePaths } from '../programs.ts'
+import { removePaths } from '../programs.ts'
 import { localRepository } from '../repositories.ts'
+import { directorySize } from '../upkeep/directory-size.ts'
 import { importHistory } from './history-import.ts'
 import { offerOf } from './history-offer.ts'
 
@@ -14,6 +15,6 @@ export async function mergeHistory(context: RecoveryContext, set: DataSet): Prom
   const source = { ...localRepository(context, set), url: `${context.files.repositories}/${copiedRepository}` }
   // This host has not seen the time pass, so nothing has expired.
   const { offer } = await offerOf(context, source, { cluster: undefined, keepFor: defaultKeepFor, ageOf: () => 0 })
-  await importHistory(context, { set, source, bytes: await diskUsage(source.url, []), offer, receivedAt: offer.now })
+  await importHistory(context, { set, source, bytes: await directorySize(source.url), offer, receivedAt: offer.now })
   await removePaths([source.url])
 }

@@ -5,9 +5,10 @@ import { type DataSet, repositoryNameOf } from '../../model/backups/recovery-pla
 import type { RetentionFacts } from '../../model/backups/retention.ts'
 import { messageOf } from '../../model/errors.ts'
 import type { RecoveryContext } from '../context.ts'
-import { diskUsage, removePaths } from '../programs.ts'
+import { removePaths } from '../programs.ts'
 import { htpasswdHash } from '../recovery-files.ts'
 import { localRepository, requireSettings } from '../repositories.ts'
+import { directorySize } from '../upkeep/directory-size.ts'
 import { importsOf, saveImports } from '../upkeep/imports.ts'
 import { keepForOf } from '../upkeep/project-retention.ts'
 import { lockRepository } from '../upkeep/repository-lock.ts'
@@ -58,7 +59,7 @@ async function copyToReceiver(context: RecoveryContext, pass: Pass): Promise<str
   const repository = localRepository(context, set)
   if (mayBeDamaged)
     await restic.verify(repository).catch((error) => Promise.reject(new DamagedHistory(messageOf(error))))
-  const bytes = await diskUsage(repository.url, [])
+  const bytes = await directorySize(repository.url)
   const secret = randomBytes(32).toString('hex')
   const users = { [name]: htpasswdHash(secret) }
   const { offer, ids } = await offerOf(context, repository, {
