@@ -209,6 +209,13 @@ describe('the room on a receiver', () => {
       assert.equal(await site.upload('shop'), '')
     })
 
+    it('frees the partial files of a server that was stopped', async () => {
+      await site.upload('shop')
+      put(site.pathOf('shop'), { 'data/0a/0a1b.rest-server-temp123': 'part' })
+      await site.start(['shop'])
+      assert.deepEqual(fs.readdirSync(`${site.pathOf('shop')}/data/0a`), [])
+    })
+
     it('frees the garbage of uploads that keep failing', async () => {
       await run(30 * minute, 10 * minute)
       sizes.shop = 4 * gigabyte

@@ -88,7 +88,7 @@ export class ReceiverSite {
   /** The oldest first. */
   async snapshots(project: string): Promise<Snapshot[]> {
     const snapshots = await snapshotsIn(this.context, localRepository(this.context, setOf(project)))
-    return snapshots.sort((one, other) => one.at - other.at)
+    return snapshots.sort((one, other) => one.counter! - other.counter!)
   }
 
   report(project: string): BackupReport | undefined {

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict'
 import fs from 'node:fs'
 import { assertMentions } from '../../../test/mentions.ts'
+import { lockIdleRepository } from '../src/recovery/upkeep/repository-lock.ts'
 import { database } from './backup-bench.ts'
 import { FailoverBench } from './failover-bench.ts'
 
@@ -60,6 +61,25 @@ describe('the backups of a standby', () => {
     bench.restic.intercept = () => {}
     await bench.advance(minute)
     await assertArmed(true)
+  })
+
+  it('are not pruned while a takeover downloads them', async () => {
+    const tryLock = () =>
+      lockIdleRepository(bench.contextOf('host3').files, { project: 'shop', service: 'db', dataHost: '' })
+    const isLocked: boolean[] = []
+    bench.restic.intercept = async (call) => {
+      if (call !== 'download host3') return
+      const lock = await tryLock()
+      isLocked.push(lock === undefined)
+      lock?.release()
+    }
+    await assertArmed(true)
+    bench.cutPower('host2')
+    await bench.pass(200)
+    assert.deepEqual(isLocked, [true, true])
+    const lock = await tryLock()
+    assert.ok(lock)
+    lock.release()
   })
 
   it('count the duration of the upload in the loss of a takeover', async () => {

@@ -1,7 +1,7 @@
 /** The real restic, with a proxy on loopback that counts, delays and refuses the requests to rest-server. */
 import assert from 'node:assert/strict'
 import { execFileSync, spawn } from 'node:child_process'
-import { createCipheriv, hash, randomBytes } from 'node:crypto'
+import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
 import fs from 'node:fs'
 import http from 'node:http'
@@ -12,6 +12,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { until } from '../../../../test/until.ts'
 import { type Repository, ResticProgram, type Upload } from '../../src/recovery/restic.ts'
 import { put, read } from '../file-site.ts'
+import { fileWriterOf } from './restic-files.ts'
 
 const hour = 3_600_000
 const never = new Promise<never>(() => {})
@@ -20,25 +21,6 @@ const brief = { retries: 500, silence: { duration: 3000, bytes: 512, countsWrite
 async function listen(server: net.Server): Promise<string> {
   await once(server.listen(0, '127.0.0.1'), 'listening')
   return `127.0.0.1:${(server.address() as net.AddressInfo).port}`
-}
-
-/** restic has no option for the time of a lock, so this function encrypts the file as restic does: with AES-CTR and Poly1305-AES. */
-function writeLock({ url, password }: Repository, lock: object): string {
-  const env = { PATH: process.env.PATH, RESTIC_REPOSITORY: url, RESTIC_PASSWORD: password }
-  const { encrypt, mac } = JSON.parse(`${execFileSync('restic', ['cat', 'masterkey', '--no-cache', '-q'], { env })}`)
-  const bytesOf = (key: string) => Buffer.from(key, 'base64')
-  const numberOf = (bytes: Iterable<number>) => BigInt(`0x${Buffer.from([...bytes].reverse()).toString('hex')}`)
-  const nonce = randomBytes(16)
-  const text = createCipheriv('aes-256-ctr', bytesOf(encrypt), nonce).update(JSON.stringify(lock))
-  const factor = numberOf(bytesOf(mac.r)) & 0x0ffffffc0ffffffc0ffffffc0fffffffn
-  let sum = 0n
-  for (let at = 0; at < text.length; at += 16)
-    sum = ((sum + numberOf([...text.subarray(at, at + 16), 1])) * factor) % (2n ** 130n - 5n)
-  sum += numberOf(createCipheriv('aes-128-ecb', bytesOf(mac.k), null).update(nonce))
-  const file = Buffer.concat([nonce, text, Buffer.from(sum.toString(16).padStart(32, '0').slice(-32), 'hex').reverse()])
-  const path = `${url}/locks/${hash('sha256', file)}`
-  fs.writeFileSync(path, file)
-  return path
 }
 
 describe('restic under faults', function () {
@@ -137,6 +119,14 @@ describe('restic under faults', function () {
     await assert.rejects(restic.verify(remote, '1/256'), /restic failed/)
   })
 
+  it('lists the other snapshots if one is deleted during the listing', async () => {
+    await upload()
+    await upload()
+    const [deleted] = filesIn('snapshots')
+    intercept = (request) => /^GET \/snapshots\/\w/.test(request) && fs.rmSync(deleted!, { force: true })
+    assert.equal((await restic.list(remote)).length, 1)
+  })
+
   it('frees the space of a failed first upload', async () => {
     intercept = (request) => request.startsWith('POST /index') && 507
     await assert.rejects(upload(), /the disk of host2 is full/)
@@ -204,7 +194,7 @@ describe('restic under faults', function () {
   })
 
   it("judges the lock of another host by its arrival, and not by that host's clock", async () => {
-    const path = writeLock(local, { time: new Date(Date.now() - hour), hostname: 'another', pid: 1 })
+    const path = fileWriterOf(local)('locks', { time: new Date(Date.now() - hour), hostname: 'another', pid: 1 })
     const pruning = new ResticProgram({ lockWait: 1 })
     let attempts = 0
     pruning.unlock = async (repository) => {

@@ -1,9 +1,11 @@
 /** The upkeep of a receiver with the real restic and rest-server, on a small tmpfs. */
 import assert from 'node:assert/strict'
 import { execFileSync, spawnSync } from 'node:child_process'
-import { randomBytes } from 'node:crypto'
+import { hash, randomBytes } from 'node:crypto'
 import fs from 'node:fs'
+import net from 'node:net'
 import { tmpdir } from 'node:os'
+import { text } from 'node:stream/consumers'
 import { until } from '../../../../test/until.ts'
 import type { RecoveryContext } from '../../src/recovery/context.ts'
 import { usableSpace } from '../../src/recovery/programs.ts'
@@ -57,10 +59,10 @@ describe('a receiver with a small disk', function () {
   })
 
   /** Replaces one file of the project's data with random bytes. */
-  function upload(project: string, bytes: number, { file = 'rows', cluster = 'ours' } = {}): Promise<string> {
+  function upload(project: string, bytes: number, { cluster = 'ours' } = {}): Promise<string> {
     const cwd = `${folder}/${project}`
     fs.mkdirSync(`${cwd}/data`, { recursive: true })
-    fs.writeFileSync(`${cwd}/data/${file}`, randomBytes(bytes))
+    fs.writeFileSync(`${cwd}/data/rows`, randomBytes(bytes))
     return site.upload(project, { cwd, cluster })
   }
   const repositoryOf = (project: string) => localRepository(site.context, setOf(project))
@@ -101,24 +103,36 @@ describe('a receiver with a small disk', function () {
     ])
       assert.ok((await request('POST', path)).status >= 400, path)
     assert.ok(!fs.existsSync(`${site.pathOf('shop')}/other`))
+
+    const blog = { Authorization: `Basic ${btoa('blog.db:secret')}` }
+    for (let count = 0; count < 300; count++) {
+      const body = randomBytes(100)
+      const url = `http://127.0.0.1:${site.port}/blog.db/data/${hash('sha256', body)}`
+      assert.equal((await fetch(url, { method: 'POST', headers: blog, body })).status, 200)
+    }
+
+    // Node refuses to send this header without a chunked body.
+    const socket = net.connect(site.port, '127.0.0.1')
+    socket.write('GET /shop.db/config HTTP/1.1\r\nHost: host1\r\nTrailer: x\r\nConnection: close\r\n\r\n')
+    assert.match(await text(socket), /^HTTP\/1.1 401/)
   })
 
   it('frees the room of one upload that is larger than the disk', async () => {
     for (const project of ['shop', 'blog']) assert.equal(await upload(project, 100_000), '')
     await site.work()
     let failure: string | undefined
-    void upload('shop', 150 * megabyte).then((text) => {
-      failure = text
+    void upload('shop', 150 * megabyte).then((outcome) => {
+      failure = outcome
     })
     await until('the upload has ended', () => site.upkeep.serve().then(() => failure !== undefined), 60_000)
     assert.match(failure!, /the disk of host1 is full/)
     await site.work()
-    assert.ok(usableSpace(disk) > 55 * megabyte, `${usableSpace(disk)} bytes`)
+    assert.ok(usableSpace(disk) > 59 * megabyte, `${usableSpace(disk)} bytes`)
     assert.equal(await upload('blog', 100_000), '')
   })
 
   for (const fileCount of [1, 400])
-    it(`deletes a backup of ${fileCount} files on a disk without a free byte`, async () => {
+    it(`deletes a backup on a disk without a free byte, with a ${fileCount > 1 ? 'large' : 'small'} index`, async () => {
       fs.mkdirSync(`${folder}/shop/data`, { recursive: true })
       for (let count = 1; count < fileCount; count++) fs.writeFileSync(`${folder}/shop/data/${count}`, randomBytes(100))
       for (let count = 0; count < 3; count++) await upload('shop', 10 * megabyte)
@@ -129,6 +143,15 @@ describe('a receiver with a small disk', function () {
       assert.deepEqual(await site.snapshots('shop'), [first, ...others])
       await restic.verify(repositoryOf('shop'))
     })
+
+  it('uses the first room that it frees on such a disk to repack', async () => {
+    fs.mkdirSync(`${folder}/shop/data`, { recursive: true })
+    fs.writeFileSync(`${folder}/shop/data/kept`, randomBytes(megabyte))
+    for (const size of [5, 20, 1]) await upload('shop', size * megabyte)
+    const ids = (await site.snapshots('shop')).map(({ id }) => id)
+    fillDisk()
+    assert.equal(Math.round((await remove(ids.slice(0, 2)))! / megabyte), 25)
+  })
 
   it('notices data that the index lists twice', async () => {
     await upload('shop', 100_000)

@@ -13,6 +13,9 @@ import { hasLiveLock } from './restic-locks.ts'
 
 const retryInterval: Millis = 1000
 const attemptsMax = 120
+const pruneRoundsMax = 20
+/** In bytes. */
+const gainMin = 1e6
 
 export function removalOperations(context: RecoveryContext) {
   return {
@@ -21,7 +24,7 @@ export function removalOperations(context: RecoveryContext) {
       const invalid = ids.find((id) => !/^[0-9a-f]+$/.test(id))
       if (invalid !== undefined) throw new Error(`${JSON.stringify(invalid)} is not the ID of a snapshot`)
       const repository = repositoryAt(context, source, set)
-      if (source.kind !== 'local') return remove(context, repository, ids, {}).then(() => null)
+      if (source.kind !== 'local') return context.restic.prune(repository, ids).then(() => null)
       for (let attempt = 0; attempt < attemptsMax; attempt++) {
         const freed = await removeIfIdle(context, set, repository, ids)
         if (freed !== undefined) return freed
@@ -46,7 +49,7 @@ async function removeIfIdle(
   if (lock === undefined) return undefined
   try {
     const before = await directorySize(repository.url)
-    await remove(context, repository, ids, { isImpatient: true, isThorough: true, mayDropIndex: true })
+    await remove(context, repository, ids)
     return Math.max(0, before - (await directorySize(repository.url)))
   } catch (error) {
     return onFailure('locked', () => undefined)(error)
@@ -56,11 +59,11 @@ async function removeIfIdle(
 }
 
 async function remove(
-  { restic }: RecoveryContext,
+  { restic, usableSpace }: RecoveryContext,
   repository: Repository,
   ids: readonly string[],
-  deletion: Deletion,
 ): Promise<void> {
+  const deletion: Deletion = { isImpatient: true, isThorough: true, mayDropIndex: true }
   await restic.forget(repository, ids, deletion)
   try {
     // The prune might keep a forged copy of some data, and delete the real copy.
@@ -70,5 +73,11 @@ async function remove(
       `the backups are deleted, but their room is not freed: ${messageOf(error)}. See "Repair a repository" in docs/guides/backups.md`,
     )
   }
-  await restic.prune(repository, [], deletion)
+  // restic repacks only as much as fits, so the room that one round frees lets the next round free more.
+  for (let round = 0; round < pruneRoundsMax; round++) {
+    const size = await directorySize(repository.url)
+    const hasRoomToRepack = usableSpace(repository.url) > 2 * size
+    await restic.prune(repository, [], deletion)
+    if (hasRoomToRepack || size - (await directorySize(repository.url)) < gainMin) return
+  }
 }

@@ -1,5 +1,6 @@
 /** Keeps rest-server running while other hosts send backups to this host. Uploads never take the last free space of the disk. */
 import { existsSync, mkdirSync } from 'node:fs'
+import { readdir, rm } from 'node:fs/promises'
 import type { ReceivedBackup } from '../../model/backups/recovery-plan.ts'
 import { repositoryNameOf } from '../../model/backups/recovery-plan.ts'
 import type { RecoveryContext } from '../context.ts'
@@ -32,6 +33,7 @@ export class Receiver {
     if (isFull !== this.#isFull || refused.join() !== this.#refused || !this.#server?.isRunning()) await this.stop()
     this.#isFull = isFull
     this.#refused = refused.join()
+    if (this.#server === undefined) await this.#removePartialFiles(received)
     if (this.#server === undefined)
       this.#server = await startRestServer({
         directory: files.repositories,
@@ -48,5 +50,17 @@ export class Receiver {
   async stop(): Promise<void> {
     await this.#server?.stop()
     this.#server = undefined
+  }
+
+  /** A stopped server leaves the files of its open requests, and restic's prune ignores them. */
+  async #removePartialFiles(received: readonly ReceivedBackup[]): Promise<void> {
+    for (const set of received) {
+      const directory = `${this.#context.files.repositories}/${repositoryNameOf(set)}`
+      if (!existsSync(directory)) continue
+      // The verification reports a repository that cannot be read.
+      const paths = await readdir(directory, { recursive: true }).catch(() => [])
+      const partial = paths.filter((path) => path.includes('.rest-server-temp'))
+      await Promise.allSettled(partial.map((path) => rm(`${directory}/${path}`)))
+    }
   }
 }

@@ -58,8 +58,10 @@ export class Room {
     const all = [...this.#received, ...this.#held]
     if (all.length === 0) return
     const before = this.#disk()
+    // On a nearly full disk, each write of a service would otherwise cause a measurement of large repositories.
+    const changeMin = Math.max(this.#measuredFree / 8, sum(before.sizes) / 10_000)
     const mustMeasure =
-      Math.abs(before.free - this.#measuredFree) > this.#measuredFree / 8 ||
+      Math.abs(before.free - this.#measuredFree) > changeMin ||
       before.demands.some((each) => each.needed === undefined && before.free <= reserveAgainst(each, before))
     if (mustMeasure) this.#measuredFree = before.free
     for (const repository of all) await repository.look(mustMeasure)

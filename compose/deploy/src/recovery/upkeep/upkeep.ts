@@ -166,7 +166,7 @@ export class Upkeep {
     this.#runningVerifications.set(task.key, task.target)
     try {
       if (task.isFurtherTarget) return await verifyFurtherTarget(this.#context, this.#history, this.clock, task)
-      const isIntact = await verifyOnThisHost(this.#context, this.#history, task)
+      const isIntact = await verifyOnThisHost(this.#context, this.#history, this.clock, task)
       if (isIntact && repository) this.#thinning.noteVerified(repository)
     } finally {
       this.#runningVerifications.delete(task.key)

@@ -1,6 +1,6 @@
 /** Verifies a repository. Also prunes a further target, but only if it is intact. `Thinning` prunes the repositories on this host. */
 import { repositoryNameOf } from '../../model/backups/recovery-plan.ts'
-import { arrivalOf, retentionOf } from '../../model/backups/retention.ts'
+import { arrivalOf, inOrderOfArrival, retentionOf } from '../../model/backups/retention.ts'
 import type { Snapshot } from '../../model/backups/snapshots.ts'
 import { messageOf } from '../../model/errors.ts'
 import type { Task } from '../backups/backup-tasks.ts'
@@ -15,7 +15,12 @@ import { lockRepository, type RepositoryLock } from './repository-lock.ts'
 const verifiedParts = 30
 
 /** Never fails. @returns whether the repository may be pruned */
-export async function verifyOnThisHost(context: RecoveryContext, history: TaskHistory, task: Task): Promise<boolean> {
+export async function verifyOnThisHost(
+  context: RecoveryContext,
+  history: TaskHistory,
+  clock: BackupClock,
+  task: Task,
+): Promise<boolean> {
   const at = context.now()
   let lock: RepositoryLock | undefined
   try {
@@ -29,7 +34,7 @@ export async function verifyOnThisHost(context: RecoveryContext, history: TaskHi
       awaitFirstBackup(history, task, !exists)
       return exists
     }
-    await verify(context, history, task, snapshots)
+    await verify(context, history, task, inOrderOfArrival(snapshots, clock.read()))
     history.record(task.key, at, '')
     context.log('info', `verified ${repositoryNameOf(task)}`)
     return true
@@ -66,13 +71,8 @@ export async function verifyFurtherTarget(
       if (!repository.isAppendOnly) await prune([])
       return awaitFirstBackup(history, task, true)
     }
-    await verify(
-      context,
-      history,
-      task,
-      snapshots,
-      `${(Math.floor(at / interval) % verifiedParts) + 1}/${verifiedParts}`,
-    )
+    const part = `${(Math.floor(at / interval) % verifiedParts) + 1}/${verifiedParts}`
+    await verify(context, history, task, inOrderOfArrival(snapshots, clock.read()), part)
     const { expired } = retentionOf(snapshots, {
       cluster: files.settings()?.cluster,
       keepFor: keepForOf(files, task.project),
@@ -89,6 +89,7 @@ export async function verifyFurtherTarget(
   }
 }
 
+/** @param snapshots in the order of their arrival */
 async function verify(
   { restic }: RecoveryContext,
   history: TaskHistory,
@@ -100,8 +101,7 @@ async function verify(
     history.note(key, { isDamaged: true })
     throw new Error(`${messageOf(error)}. Old backups are kept. See "Repair a repository" in docs/guides/backups.md`)
   })
-  const verifiedId = snapshots.toSorted((one, other) => arrivalOf(one) - arrivalOf(other)).at(-1)?.id
-  history.note(key, { isDamaged: false, verifiedId })
+  history.note(key, { isDamaged: false, verifiedId: snapshots.at(-1)?.id })
 }
 
 /** The first upload may take hours, and the sender reports its failure. @throws Error if the repository has had backups */

@@ -19,6 +19,10 @@ import { table } from '../tables.ts'
 import { timeOption } from '../time-argument.ts'
 import { requireProject, titleOf } from './backup-operands.ts'
 
+const noticeableBytes = 1e6
+const littleRoomAdvice =
+  'Other backups share that data, or the disk has no room for repacking. To free more, delete more backups, or free a few hundred megabytes.'
+
 /** Exits with status 1 if a place cannot be read, or a deletion fails. */
 export async function removeBackups(resources: Resources, recovery: RecoveryHosts, args: string[]): Promise<number> {
   const { hosts, log } = resources
@@ -163,6 +167,7 @@ async function deleteFrom(
       const freed = await recovery.call(host, 'removeSnapshots', source, set, ids)
       const room = freed === null ? '' : `, and freed ${sizeText(freed)}`
       print(`Deleted ${countText(ids.length)} of ${titleOf(set)} from ${place}${room}.`)
+      if (freed !== null && freed < noticeableBytes) log(littleRoomAdvice)
     } catch (error) {
       log(`Error: cannot delete the backups of ${titleOf(set)} from ${place}: ${messageOf(error)}`)
       isComplete = false
