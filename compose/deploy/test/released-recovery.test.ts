@@ -72,7 +72,10 @@ for (const recording of recoveryRecordings) {
           .get(host)
           ?.worker.reports()
           .filter(({ kind }) => kind !== 'history')
-        assert.deepEqual(new Set(continued), new Set(reportsOf(host)))
+        // The releases did not report how far back a repository reaches.
+        assert.deepEqual(new Set(continued?.map(({ oldestAt, ...report }) => report)), new Set(reportsOf(host)))
+        const reaching = continued?.filter(({ oldestAt }) => oldestAt !== undefined).map(({ target }) => target)
+        assert.deepEqual(reaching, host === 'host2' ? ['host2'] : [])
       }
     })
 
