@@ -35,6 +35,8 @@ export class LaptopCluster extends EntryCluster {
     writeFileSync(`${folder}/host-bin/systemctl`, '#!/bin/sh\n[ "$1" = reboot ] && touch /run/reboot\n', {
       mode: 0o755,
     })
+    // The hosts may have no route to Debian's packages.
+    hosts.must(['scripts/base-image.sh', '--files'])
     hosts.type('host1', 'scripts/base-image.sh')
     buildEntryBase(hosts, 'node:24-bookworm-slim')
     importTraefik(hosts, ['host1'])
