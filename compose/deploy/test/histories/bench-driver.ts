@@ -1,5 +1,7 @@
 /** Runs histories on the doubles, with the double of restic or with the real program. */
+import { execFileSync } from 'node:child_process'
 import fs from 'node:fs'
+import type { OverviewShape } from 'registry/overview'
 import { until } from '../../../../test/until.ts'
 import type { RecoveryContext } from '../../src/recovery/context.ts'
 import type { Repository } from '../../src/recovery/restic.ts'
@@ -7,6 +9,7 @@ import type { HostName } from '../backup-bench.ts'
 import { publishedNames } from '../image-store.ts'
 import { ProjectBench, target } from '../project-bench.ts'
 import type { ProjectFile } from '../project-file.ts'
+import { overviewOf } from './bench-status.ts'
 import { type Container, type Driver, type Mount, type Outcome, sourceOf } from './driver.ts'
 import { localRestic } from './local-restic.ts'
 
@@ -22,22 +25,23 @@ export class TrackingBench extends ProjectBench {
 
   override contextOf(host: string): RecoveryContext {
     const restic = new Proxy(this.hasRealRestic ? localRestic(this.restic.servers, this.world.targets) : this.restic, {
-      get:
-        (inner, name) =>
-        async (repository: Repository, ...args: [{ signal?: AbortSignal }?]) => {
-          if (this.outage && repository.title === target && name !== 'isMissing') {
-            const { promise } = this.outage
-            await new Promise((resolve) => {
-              void promise.then(resolve)
-              args[0]?.signal?.addEventListener('abort', resolve)
-            })
-            throw new Error(`${target} does not respond`)
-          }
-          this.runningCalls++
-          return Reflect.get(inner, name)
-            .call(inner, repository, ...args)
-            .finally(() => this.runningCalls--)
-        },
+      get: (inner, name) =>
+        name === 'archive'
+          ? inner.archive.bind(inner)
+          : async (repository: Repository, ...args: [{ signal?: AbortSignal }?]) => {
+              if (this.outage && repository.title === target && name !== 'isMissing') {
+                const { promise } = this.outage
+                await new Promise((resolve) => {
+                  void promise.then(resolve)
+                  args[0]?.signal?.addEventListener('abort', resolve)
+                })
+                throw new Error(`${target} does not respond`)
+              }
+              this.runningCalls++
+              return Reflect.get(inner, name)
+                .call(inner, repository, ...args)
+                .finally(() => this.runningCalls--)
+            },
     })
     return { ...super.contextOf(host), restic }
   }
@@ -61,7 +65,16 @@ export class BenchDriver implements Driver {
       skip(duration) {
         bench.time += duration
       },
-      secondCluster: () => new BenchDriver(hasRealRestic, bench.world),
+      secondCluster(hasSameDisks) {
+        const spare = new TrackingBench(bench.world)
+        for (const { name } of bench.engines.filter(({ isDown }) => hasSameDisks && !isDown))
+          copyInPlace(bench.contextOf(name).files.repositories, spare.contextOf(name).files.repositories)
+        return new BenchDriver(hasRealRestic, bench.world, spare)
+      },
+      status: () => this.status(),
+      fetch: (service, time) => this.#fetch(service, time),
+      saveDisk: (host) => this.#saveDisk(host),
+      setDiskFull: (host, isFull) => this.setDiskFull(host, isFull),
     }
   }
 
@@ -126,6 +139,20 @@ export class BenchDriver implements Driver {
     this.#bench.cutPower(host as HostName)
   }
 
+  boot(host: string): Promise<void> {
+    return this.#bench.boot(host as HostName)
+  }
+
+  async status(): Promise<OverviewShape> {
+    for (const { worker } of this.#bench.processes.values()) await worker.report()
+    return overviewOf(this.#bench)
+  }
+
+  setDiskFull(host: string, isFull: boolean): void {
+    if (isFull) this.#bench.space[host] = 0
+    else delete this.#bench.space[host]
+  }
+
   async setTargetHanging(isHanging: boolean): Promise<void> {
     this.#bench.outage?.resolve()
     this.#bench.outage = isHanging ? Promise.withResolvers() : undefined
@@ -136,7 +163,45 @@ export class BenchDriver implements Driver {
     this.#bench.close()
   }
 
+  async #fetch(service: string, time: string): Promise<Record<string, string>> {
+    const bench = this.#bench
+    const directory = bench.rootOf('fetched')
+    const now = bench.time
+    fs.rmSync(directory, { recursive: true, force: true })
+    await bench.expect(`restore ${this.project} ${service} --at ${time} --to ${directory}`)
+    bench.time = now
+    const stampIn = (mount: string): string => {
+      const [file] = fs.globSync(`${directory}/${mount}/*/stamp`)
+      return file ? fs.readFileSync(file, 'utf8') : ''
+    }
+    return Object.fromEntries(fs.readdirSync(directory).map((mount) => [`/${mount}`, stampIn(mount)]))
+  }
+
+  /** Docker's own state is not on the disk, so the containers must be the same at the reboot. */
+  #saveDisk(host: string): () => Promise<void> {
+    const bench = this.#bench
+    const root = bench.rootOf(host)
+    const saved = fs.mkdtempSync(`${root}-saved-`)
+    const hasProcess = bench.processes.has(host)
+    copyInPlace(root, saved)
+    return async () => {
+      await this.cutPower(host)
+      copyInPlace(saved, root)
+      if (hasProcess) await this.boot(host)
+      else bench.engineOf(host).isDown = false
+    }
+  }
+
   async #settle(): Promise<void> {
     await until('the uploads have ended', () => new Promise(setImmediate).then(() => this.#bench.runningCalls === 0))
   }
+}
+
+/** The directories that remain keep their inodes, as in a snapshot of a disk. The files keep their times. */
+function copyInPlace(source: string, target: string): void {
+  if (!fs.existsSync(source)) return
+  fs.mkdirSync(target, { recursive: true })
+  for (const path of fs.readdirSync(target, { recursive: true }))
+    if (!fs.existsSync(`${source}/${path}`)) fs.rmSync(`${target}/${path}`, { recursive: true, force: true })
+  execFileSync('cp', ['--archive', '--remove-destination', `${source}/.`, target])
 }

@@ -1,4 +1,5 @@
 /** What a history needs of a cluster. A driver observes the engines and the disks directly, never through the plugin. */
+import type { OverviewShape } from 'registry/overview'
 import type { ProjectFile } from '../project-file.ts'
 
 export interface Mount {
@@ -37,7 +38,15 @@ export interface Driver {
     setClockError(host: string, error: number): void
     /** Without running the schedules. */
     skip(duration: number): void
-    secondCluster(): Driver
+    /** @param hasSameDisks whether the new hosts begin with copies of the repositories on the present hosts */
+    secondCluster(hasSameDisks?: boolean): Driver
+    status(): Promise<OverviewShape>
+    /** Runs `restore --to`, which takes no time. @returns the stamp in each mount, by its target */
+    fetch(service: string, time: string): Promise<Record<string, string>>
+    /** Takes a snapshot of the host's disk. @returns a function that reboots the host with that snapshot */
+    saveDisk(host: string): () => Promise<void>
+    /** Other files take the free space of the host's disk, or give it back. */
+    setDiskFull(host: string, isFull: boolean): void
   }
   now(): number
   /** Writes the Compose file, and the file `settings`. */

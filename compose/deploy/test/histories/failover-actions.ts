@@ -148,7 +148,8 @@ export async function interrupt(user: FailoverUser, host: string, details?: Powe
   await boot(user, [host], before)
 }
 
-export function forgetBackups({ model }: FailoverUser): void {
+export function forgetBackups({ model, kept }: FailoverUser): void {
+  kept.excuse()
   model.promisedBackups.clear()
   model.lastUp = undefined
 }

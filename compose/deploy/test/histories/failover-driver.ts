@@ -3,14 +3,11 @@ import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import fs from 'node:fs'
 import type { Duplex } from 'node:stream'
-import type { OverviewShape } from 'registry/overview'
 import { dataUnit, type Ownership } from 'registry/ownership'
 import { until } from '../../../../test/until.ts'
 import { permitPathOf } from '../../src/model/failover/failover-plan.ts'
 import type { RecoveryContext } from '../../src/recovery/context.ts'
-import type { HostName } from '../backup-bench.ts'
 import { BenchDriver, TrackingBench } from './bench-driver.ts'
-import { overviewOf } from './bench-status.ts'
 import type { Container, Mount, Outcome } from './driver.ts'
 
 /** In seconds. */
@@ -125,11 +122,6 @@ export class FailoverDriver extends BenchDriver {
     return this.#bench.pass(seconds)
   }
 
-  async status(): Promise<OverviewShape> {
-    for (const { worker } of this.#bench.processes.values()) await worker.report()
-    return overviewOf(this.#bench)
-  }
-
   /** For choosing a host or a time, and for what the hosts report. No check trusts these values. */
   ownership(): Promise<Ownership> {
     return this.#bench.ownership(dataUnit)
@@ -186,11 +178,6 @@ export class FailoverDriver extends BenchDriver {
     await bench.startProcess(host)
   }
 
-  setDiskFull(host: string, isFull: boolean): void {
-    if (isFull) this.#bench.space[host] = 0
-    else delete this.#bench.space[host]
-  }
-
   /** Keeps the record of the mirror. */
   eraseMirror(host: string): void {
     for (const path of this.#mirrorCopiesOn(host)) fs.rmSync(path, { recursive: true })
@@ -240,7 +227,7 @@ export class FailoverDriver extends BenchDriver {
   }
 
   /** Docker cannot start the containers that mount a permit, because the permits were in memory. */
-  async boot(host: string): Promise<void> {
+  override async boot(host: string): Promise<void> {
     const bench = this.#bench
     for (const container of bench.engineOf(host).containers) {
       if (!container.isRunning || !container.Mounts.some(({ Source }) => Source.startsWith(permits))) continue
@@ -253,7 +240,7 @@ export class FailoverDriver extends BenchDriver {
         return details
       }
     }
-    await bench.boot(host as HostName)
+    await super.boot(host)
     this.#updateQuorum()
   }
 

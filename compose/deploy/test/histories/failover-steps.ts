@@ -20,16 +20,24 @@ import {
 import { takeoverAfter } from './failover-driver.ts'
 import { interruptWithoutMirror, mirrorSteps } from './mirror-steps.ts'
 import { mountsOf } from './model.ts'
+import { perhapsPassHistoryOn, retentionSteps, returnToEarlierDisk } from './retention-steps.ts'
 import { begin, type Step, steps } from './steps.ts'
 import { versionsOf } from './takeover-rules.ts'
 
 /** In seconds. A standby looks at its backups every five seconds, and then tells the owner. */
 const detectionTime = 7
-const omittedSteps = ['wrong clock', 'hanging target', 'second cluster', 'lost host']
+const omittedSteps = [
+  'wrong clock',
+  'hanging target',
+  'second cluster',
+  'lost host',
+  'move to the receiver',
+  'rollcall prune in a second cluster',
+]
 
 export const failoverSteps: Record<string, Step<FailoverUser>> = {
   ...Object.fromEntries(
-    Object.entries(steps)
+    Object.entries({ ...steps, ...retentionSteps })
       .filter(([name]) => !omittedSteps.includes(name))
       .map(([name, step]) => [name, { ...step, run: (user: FailoverUser) => runOrdinaryStep(user, step) }]),
   ),
@@ -96,17 +104,17 @@ export const failoverSteps: Record<string, Step<FailoverUser>> = {
   'standby with a new disk': { weight: 3, run: replaceDisk },
   'abandoned owner': {
     weight: 2,
+    run: (user) => untilProtected(user).then(() => abandonOwner(user)),
+  },
+  'earlier disk': {
+    weight: 3,
     async run(user) {
       await untilProtected(user)
-      const host = ownerOf(user)
-      await cutPower(user, host)
-      await user.achieve(`abandon --yes ${host}`)
-      await reinstall(user, host)
-      forgetBackups(user)
-      await user.achieve(`readmit --yes ${host}`)
-      await untilProtected(user)
+      await returnToEarlierDisk(user, ownerOf(user))
+      await (user.random.chance(0.5) ? takeOver(user) : steps['restore the project']!.run(user))
     },
   },
+  'handover and loss of the new owner': { weight: 4, run: loseNewOwner },
   handover: { weight: 4, run: (user) => handOver(user, false) },
   'clean shutdown': { weight: 2, run: (user) => handOver(user, true) },
 }
@@ -184,4 +192,29 @@ async function handOver(user: FailoverUser, isShutdown: boolean): Promise<void> 
   await untilProtected(user)
   const leftovers = user.driver.oldStamps(host).filter((stamp) => stamps.includes(stamp))
   assert.deepEqual(leftovers, [], `the old data on ${host} has not become the mirror`)
+}
+
+/** The new owner has received all earlier backups. */
+async function loseNewOwner(user: FailoverUser): Promise<void> {
+  await untilProtected(user)
+  await user.driver.runSchedules()
+  await handOver(user, user.random.chance(0.3))
+  await untilProtected(user)
+  await perhapsPassHistoryOn(user)
+  await untilProtected(user)
+  await abandonOwner(user)
+}
+
+async function abandonOwner(user: FailoverUser): Promise<void> {
+  const host = ownerOf(user)
+  await user.kept.check()
+  await cutPower(user, host)
+  user.kept.excuseHost(host)
+  user.model.promisedBackups.clear()
+  await user.kept.checkAll()
+  await user.achieve(`abandon --yes ${host}`)
+  await reinstall(user, host)
+  user.model.lastUp = undefined
+  await user.achieve(`readmit --yes ${host}`)
+  await untilProtected(user)
 }

@@ -3,6 +3,7 @@ import type { Driver } from './driver.ts'
 import { checkOldData } from './failover-actions.ts'
 import type { FailoverDriver } from './failover-driver.ts'
 import { beginWithFailover, failoverSteps } from './failover-steps.ts'
+import { retentionSteps } from './retention-steps.ts'
 import { begin, type Step, steps } from './steps.ts'
 import { User } from './user.ts'
 
@@ -15,7 +16,11 @@ interface Outline<D extends Driver> {
 
 /** Ends with a restore, and closes the driver. @returns `User.counts` @throws Error with the seed and the history */
 export const runHistory = (driver: Driver, seed: number, length = 10): Promise<User['counts']> =>
-  run(new User(driver, seed), seed, length, { begin, steps, lastStep: 'restore the project' })
+  run(new User(driver, seed), seed, length, {
+    begin,
+    steps: { ...steps, ...retentionSteps },
+    lastStep: 'restore the project',
+  })
 
 /** Like `runHistory`, but ends with a promised takeover. */
 export const runFailoverHistory = (driver: FailoverDriver, seed: number, length = 10): Promise<User['counts']> =>
@@ -34,6 +39,7 @@ async function run<D extends Driver>(
 ): Promise<User['counts']> {
   try {
     await begin(user)
+    await user.kept.check()
     for (let number = 1; number <= length; number++) {
       const choices = Object.entries(steps).flatMap(([name, { weight, isPossible = () => true }]) =>
         Array<string>(isPossible(user) ? weight : 0).fill(name),
@@ -44,6 +50,7 @@ async function run<D extends Driver>(
       user.write()
       await steps[name]!.run(user)
       afterStep?.(user)
+      await (number === length ? user.kept.checkAll() : user.kept.check())
     }
     return user.counts
   } catch (cause) {

@@ -10,20 +10,30 @@ import { type Repository, type Restic, ResticProgram } from '../../src/recovery/
 import { put } from '../file-site.ts'
 import type { ResticDouble } from '../restic-double.ts'
 
+const restUrl = /^rest:http:\/\/(.*?)\/(.*)\/$/
+
 export function localRestic(servers: ResticDouble['servers'], targets: string): Restic {
   const pathOf = ({ url, title, environment = {} }: Repository): string => {
-    const [, address, name = ''] = /^rest:http:\/\/(.*?)\/(.*)\/$/.exec(url) ?? []
+    const [, address, name = ''] = restUrl.exec(url) ?? []
     if (address === undefined) return url.startsWith('/') ? url : join(targets, url.replace(/\W/g, '_'))
     const server = servers.get(address)
     if (server?.users[name] === htpasswdHash(environment.RESTIC_REST_PASSWORD ?? ''))
       return join(server.directory, name)
     throw new Error(`${title} refuses the connection or the credentials`)
   }
+  const requireRoom = ({ url, title }: Repository): void => {
+    const [, address = '', name = ''] = restUrl.exec(url) ?? []
+    const { isFull, refused } = servers.get(address) ?? {}
+    if (isFull || refused?.includes(name)) throw new Error(`the disk of ${title} is full`)
+  }
+  const local = (repository: Repository): Repository => ({ ...repository, url: pathOf(repository) })
   return new Proxy(new ResticProgram(), {
-    get:
-      (program, name) =>
-      async (repository: Repository, ...args: unknown[]) => {
+    get: (program, name) => {
+      if (name === 'archive') return (repository: Repository, id: string) => program.archive(local(repository), id)
+      return async (repository: Repository, ...args: unknown[]) => {
         if (name === 'isMissing') return false
+        if (name === 'copy') args[0] = local(args[0] as Repository)
+        if (name === 'upload') requireRoom(repository)
         const url = pathOf(repository)
         if (name === 'prepare' && !fs.existsSync(`${url}/config`)) createRepository(url, repository.password)
         const snapshots = (): string[] => (name === 'upload' ? fs.globSync(`${url}/snapshots/*`) : [])
@@ -33,7 +43,8 @@ export function localRestic(servers: ResticDouble['servers'], targets: string): 
         for (const path of snapshots().filter((each) => !before.includes(each)))
           fs.utimesSync(path, Date.now() / 1000, Date.now() / 1000)
         return result
-      },
+      }
+    },
   })
 }
 

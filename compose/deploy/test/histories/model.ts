@@ -20,6 +20,8 @@ export interface Moment {
 export interface Backup {
   service: string
   time: string
+  /** The hosts and further targets that have a copy. */
+  places: string[]
   /** On real hosts, a backup during a step may have the state before or after that step. */
   moments: Moment[]
 }
@@ -122,8 +124,13 @@ export class Model {
    * @param isUnit whether the backup of one service can stand for another service
    */
   backupsIn(listing: string, isUnit = false): Backup[] {
-    const backups = [...listing.matchAll(/^(\w+) +(\S+Z) /gm)]
-      .map(([, service = '', time = '']) => ({ service, time, moments: this.momentsAt(time) }))
+    const backups = [...listing.matchAll(/^(\w+) +(\S+Z) (.*)/gm)]
+      .map(([, service = '', time = '', rest = '']) => ({
+        service,
+        time,
+        places: rest.match(/host\d|s3:[^\s,]+/g) ?? [],
+        moments: this.momentsAt(time),
+      }))
       .filter(({ moments }) => moments.length > 0)
     for (const [service, index] of this.promisedBackups)
       assert.ok(

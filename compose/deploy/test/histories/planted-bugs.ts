@@ -1,4 +1,4 @@
-/** Bugs that the histories must find. `scripts/soak.sh history-bugs` plants each bug while it loads the product. */
+/** Bugs that the histories and the simulated months must find. `scripts/soak.sh history-bugs` plants each bug while it loads the product. */
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 
@@ -7,8 +7,8 @@ interface PlantedBug {
   file: string
   find: string
   replace: string
-  /** Whether only a history with failover reaches the bug. */
-  needsFailover?: true
+  /** Default: the histories without failover. `months` is the simulation in `test/backup-months`. */
+  foundBy?: 'failover' | 'months'
 }
 
 export const plantedBugs: Record<string, PlantedBug> = {
@@ -41,43 +41,146 @@ export const plantedBugs: Record<string, PlantedBug> = {
     file: 'recovery/backups/standby-backups.ts',
     find: 'each.at === at && each.counter === counter && each.host === host',
     replace: 'true',
-    needsFailover: true,
+    foundBy: 'failover',
   },
   'a takeover starts a stopped member': {
     file: 'recovery/failover/unit-containers.ts',
     find: '!this.#state.stopped?.includes(nameOf(each))',
     replace: 'true',
-    needsFailover: true,
+    foundBy: 'failover',
   },
   'mirror: a round of the former plan arms the standby': {
     file: 'recovery/failover/unit-standby.ts',
     find: 'moment?.plan === this.#plan.id && moment.epoch === epoch ? moment.at : undefined',
     replace: 'moment?.at',
-    needsFailover: true,
+    foundBy: 'failover',
   },
   'mirror: the old data of a takeover with a loss is reused': {
     file: 'recovery/failover/unit-standby.ts',
     find: ' && latest.loss === 0',
     replace: '',
-    needsFailover: true,
+    foundBy: 'failover',
   },
   'mirror: a handover skips its last round': {
     file: 'recovery/failover/handover.ts',
     find: 'await unit.whileStopped(async () => {\n    const lastRound = hasMirror ? await sendRound?.() : undefined',
     replace: 'const lastRound = hasMirror ? await sendRound?.() : undefined\n  await unit.whileStopped(async () => {',
-    needsFailover: true,
+    foundBy: 'failover',
   },
   'mirror: a round has no journal': {
     file: 'recovery/mirror/mirror-session.ts',
     find: 'if (round.hasJournal) await copy.journal',
     replace: 'if (false) await copy.journal',
-    needsFailover: true,
+    foundBy: 'failover',
   },
   'mirror: a takeover from a backup ignores the limit': {
     file: 'recovery/backups/standby-backups.ts',
     find: 'at < notBefore',
     replace: 'false',
-    needsFailover: true,
+    foundBy: 'failover',
+  },
+  'kept: the counter returns with the disk': {
+    file: 'recovery/backups/backup-counter.ts',
+    find: 'if (highest > value) this.#save(highest)',
+    replace: '',
+  },
+  'kept: prune deletes the backups of another cluster': {
+    file: 'model/backups/removed-backups.ts',
+    find: 'cluster && cluster !== ownCluster',
+    replace: 'false',
+  },
+  'kept: a history waits for a day': {
+    file: 'recovery/histories/held-histories.ts',
+    find: 'passDelay: Millis = 3_600_000',
+    replace: 'passDelay: Millis = 86_400_000',
+  },
+  'kept: a copied history lacks its oldest backup': {
+    file: 'recovery/histories/history-offer.ts',
+    find: 'retentionOf(own, facts).expired',
+    replace: 'own.toSorted((one, other) => one.at - other.at).slice(0, 1)',
+  },
+  'kept: a new owner reports no history': {
+    file: 'recovery/upkeep/upkeep.ts',
+    find: "...this.held.map((set) => verificationOf(onThisHost(set), 'history')),",
+    replace: '',
+    foundBy: 'failover',
+  },
+  'kept: a full receiver deletes the newest backups': {
+    file: 'model/backups/retention.ts',
+    find: 'newestCount = 3',
+    replace: 'newestCount = 1',
+  },
+  'months: the dates of the sender decide': {
+    file: 'model/backups/retention.ts',
+    find: 'arrivedAt ?? at',
+    replace: 'at',
+    foundBy: 'months',
+  },
+  'months: a period keeps its last backup': {
+    file: 'model/backups/retention.ts',
+    find: 'groups.values()].flatMap((group) => group.slice(0, 1))',
+    replace: 'groups.values()].flatMap((group) => group.slice(-1))',
+    foundBy: 'months',
+  },
+  'months: the monthly backups are missing': {
+    file: 'model/backups/retention.ts',
+    find: 'keepFor > defaultKeepFor ?',
+    replace: 'false ?',
+    foundBy: 'months',
+  },
+  'months: the daily backups never expire': {
+    file: 'model/backups/retention.ts',
+    find: 'Math.min(keepFor, week), days',
+    replace: 'Infinity, days',
+    foundBy: 'months',
+  },
+  'months: former data loses its last backup': {
+    file: 'model/backups/retention.ts',
+    find: '...lastOfFormerData(ranked, arrived, facts),',
+    replace: '',
+    foundBy: 'months',
+  },
+  'months: daily backups make room': {
+    file: 'model/backups/retention.ts',
+    find: 'hourly.has(each) && !lasting.has(each)',
+    replace: 'hourly.has(each)',
+    foundBy: 'months',
+  },
+  'months: a jump of the clock ages the backups': {
+    file: 'model/backups/unseen-time.ts',
+    find: 'Math.abs(now - expected) < jumpMin',
+    replace: 'true',
+    foundBy: 'months',
+  },
+  'months: the last verified backup is not kept': {
+    file: 'recovery/upkeep/thinning.ts',
+    find: 'verifiedId: repository.state.verifiedId,',
+    replace: '',
+    foundBy: 'months',
+  },
+  'months: an early deletion is not reported': {
+    file: 'recovery/upkeep/thinning.ts',
+    find: 'ids.length > expired.length',
+    replace: 'false',
+    foundBy: 'months',
+  },
+  'months: one project takes all room': {
+    file: 'model/backups/room-shares.ts',
+    find: 'fastest.growth === 0',
+    replace: 'true',
+    foundBy: 'months',
+  },
+  'months: a refusal never ends': {
+    file: 'recovery/upkeep/room.ts',
+    find: '      refusal = undefined\n',
+    replace: '',
+    foundBy: 'months',
+  },
+  'months: a history loses its times of arrival': {
+    file: 'recovery/histories/history-import.ts',
+    find: 'arrivalAtReceiver(copy, offer, receivedAt)',
+    replace: 'receivedAt',
+    foundBy: 'months',
   },
 }
 

@@ -127,7 +127,7 @@ export class RestoreRules {
             `${source} is a new replacement, and the command did not ask`,
           )
       }
-      const chosenTimes = new Set(covered.map(({ source }) => times.get(source)))
+      const chosenTimes = new Set(covered.flatMap(({ source }) => times.get(source) ?? []))
       if (complete.length > 0 && covered.length === group.length)
         assert.ok(chosenTimes.size <= 1, `one backup has all data, but it returns to ${[...chosenTimes]}`)
     }

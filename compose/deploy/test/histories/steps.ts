@@ -23,7 +23,7 @@ const directoriesIn = (user: User): string[] => mountsIn(user).filter((each) => 
 const newMount = (user: User, prefix = user.pick(['v', 'v', './d'])): string =>
   `${user.newName(prefix)}:${user.newName('/m')}`
 const hasRoom = (user: User): boolean => servicesOf(user).length < 4
-const backedUp = (user: User): Container[] => user.containers.filter(({ interval }) => interval)
+export const backedUp = (user: User): Container[] => user.containers.filter(({ interval }) => interval)
 /** After a rollback, the containers differ from the file. */
 const deployed = (user: User): string[] => servicesOf(user).filter((name) => named(user.containers, name))
 
@@ -136,7 +136,7 @@ export const steps: Record<string, Step> = {
     isPossible: ({ hasTarget, driver, counts }) => hasTarget && driver.simulation && !counts['second cluster'],
     run: drill,
   },
-  'lost host': { weight: 3, isPossible: ({ hosts }) => hosts.length === 3, run: loseHost },
+  'lost host': { weight: 3, isPossible: ({ hosts }) => hosts.length === 3, run: (user) => loseHost(user) },
   'restore the project': { weight: 4, run: (user) => restore(user) },
   'restore a service': { weight: 3, run: (user) => restore(user, user.pick(backedUp(user)).service) },
   'restore on another host': {
@@ -177,7 +177,7 @@ function rename(user: User, name: string, prefix: string): Promise<void> {
   return user.achieve(up)
 }
 
-async function backUp(user: User, service = ''): Promise<void> {
+export async function backUp(user: User, service = ''): Promise<void> {
   user.model.promiseBackups((each) => service === '' || each.service === service)
   await user.achieve(`backup now ${user.driver.project} ${service}`.trim())
 }
@@ -188,7 +188,7 @@ async function runSchedules(user: User, scheduled = user.containers): Promise<vo
   await user.driver.runSchedules(due.map(({ service }) => service))
 }
 
-const restore = (user: User, ...words: string[]): Promise<void> =>
+export const restore = (user: User, ...words: string[]): Promise<void> =>
   user.achieve(['restore --yes', user.driver.project, ...words].join(' '))
 
 async function rollBack(user: User, option: string): Promise<void> {
@@ -298,11 +298,12 @@ async function drill(user: User): Promise<void> {
   user.observe(driver.now())
 }
 
-async function loseHost(user: User): Promise<void> {
+const hostToLose = (user: User): string =>
+  user.pick([...user.containers.map((each) => each.host), ...user.hosts].filter((each) => each !== 'host1'))
+
+export async function loseHost(user: User, host = hostToLose(user)): Promise<void> {
   const { driver, model } = user
-  const host = user.pick(
-    [...user.containers.map((each) => each.host), ...user.hosts].filter((each) => each !== 'host1'),
-  )
+  await user.kept.check()
   const began = driver.now()
   user.log.push(`${host} loses its power`)
   await driver.cutPower(host)
@@ -311,6 +312,8 @@ async function loseHost(user: User): Promise<void> {
   model.destroy((_source, each) => each === host)
   model.promisedBackups.clear()
   user.observe(began)
+  user.kept.excuseHost(host)
+  await user.kept.check()
   const way = user.pick(['abandon --restore', 'abandon --restore', 'restore first', 'abandon first', 'start empty'])
   if (way === 'restore first') await restore(user)
   await user.achieve(`abandon --yes ${way === 'abandon --restore' ? '--restore ' : ''}${host}`)

@@ -4,6 +4,7 @@ import { Random } from '../../../../registry/src/io/random.ts'
 import { advisedCommands, offeredTimes } from '../advice.ts'
 import type { ProjectFile } from '../project-file.ts'
 import type { Container, Driver, Outcome } from './driver.ts'
+import { KeptBackups } from './kept-backups.ts'
 import { type Backup, Model, mountsOf, originOf } from './model.ts'
 import { plannedTimes, RestoreRules } from './restore-rules.ts'
 
@@ -16,6 +17,7 @@ export class User<D extends Driver = Driver> {
   readonly driver: D
   readonly random: Random
   readonly model = new Model()
+  readonly kept: KeptBackups = new KeptBackups(this)
   /** The history with all output. */
   readonly log: string[] = []
   /** How often each step and each kind of result has occurred. */
@@ -155,11 +157,11 @@ export class User<D extends Driver = Driver> {
   }
 }
 
-/** Leaves out the plan, the commands that change nothing, and alternatives that begin with "If". */
+/** Leaves out the plan, the commands that change nothing, the removal of a lost host, and alternatives that begin with "If". */
 function adviceIn(output: string): string[] {
   const refusal = output.replace(/^Warning: .*|^ {2}- If .*/gm, '')
   const commandsIn = (text: string): string[] =>
-    [...new Set(advisedCommands(text))].filter((line) => !/^(backup ls|history|status)/.test(line))
+    [...new Set(advisedCommands(text))].filter((line) => !/^(backup ls|history|status|host remove)/.test(line))
   const unconditional = commandsIn(refusal.replace(/\bIf .*/g, ''))
   return (unconditional.length > 0 ? unconditional : commandsIn(refusal)).map((line) =>
     line === 'compose up -d' ? up : line,
