@@ -1,5 +1,5 @@
 /**
- * Plants bugs in the plugin, one at a time, and runs histories on the doubles until one fails. That seed must pass without the bug.
+ * Plants bugs in the plugin, one at a time, and runs histories on the doubles, or simulated months, until one fails. That seed must pass without the bug.
  * Exits with status 1 if a bug is not found.
  *
  *   node scripts/soak/history-bugs.ts [SEEDS [PART OF A BUG'S NAME]]      default: 1-100, and all bugs
@@ -25,25 +25,29 @@ registerHooks({
   },
 })
 
-/** @returns the first line of the failure, or '' */
-async function failureOf(seed: number, mark: string, hasFailover: boolean): Promise<string> {
-  const { BenchDriver } = await import(`${plugin}test/histories/bench-driver.ts${mark}`)
-  const { FailoverDriver } = await import(`${plugin}test/histories/failover-driver.ts${mark}`)
-  const { runHistory, runFailoverHistory } = await import(`${plugin}test/histories/history.ts${mark}`)
-  const history = hasFailover
-    ? runFailoverHistory(new FailoverDriver(false), seed)
-    : runHistory(new BenchDriver(false), seed)
-  return history.then(
-    () => '',
-    (error: Error) => error.message.split('\n')[0],
-  )
+type Finder = (typeof plantedBugs)[string]['foundBy']
+
+async function run(seed: number, mark: string, finder: Finder): Promise<unknown> {
+  const load = (path: string) => import(`${plugin}test/${path}.ts${mark}`)
+  if (finder === 'months') return (await load('backup-months/simulation')).simulateMonths(seed)
+  const { BenchDriver } = await load('histories/bench-driver')
+  const { FailoverDriver } = await load('histories/failover-driver')
+  const { runHistory, runFailoverHistory } = await load('histories/history')
+  return finder ? runFailoverHistory(new FailoverDriver(false), seed) : runHistory(new BenchDriver(false), seed)
 }
 
-async function hunt(mark: string, hasFailover: boolean): Promise<string | undefined> {
+/** @returns the first line of the failure, or '' */
+const failureOf = (seed: number, mark: string, finder: Finder): Promise<string> =>
+  run(seed, mark, finder).then(
+    () => '',
+    (error: Error) => error.message.split('\n')[0] as string,
+  )
+
+async function hunt(mark: string, finder: Finder): Promise<string | undefined> {
   for (const seed of seeds) {
-    const failure = await failureOf(seed, mark, hasFailover)
+    const failure = await failureOf(seed, mark, finder)
     if (failure === '') continue
-    const control = await failureOf(seed, '', hasFailover)
+    const control = await failureOf(seed, '', finder)
     if (control === '') return failure
     console.log(`Also fails without the bug: ${control}`)
   }
@@ -51,8 +55,8 @@ async function hunt(mark: string, hasFailover: boolean): Promise<string | undefi
 }
 
 let missed = 0
-for (const [number, [name, { needsFailover = false }]] of bugs.entries()) {
-  const failure = await hunt(`?${number}`, needsFailover)
+for (const [number, [name, { foundBy }]] of bugs.entries()) {
+  const failure = await hunt(`?${number}`, foundBy)
   if (failure === undefined) missed++
   console.log(`${name}: ${failure ? `found by ${failure}` : 'NOT FOUND'}`)
 }
