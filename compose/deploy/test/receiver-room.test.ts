@@ -72,6 +72,15 @@ describe('the room on a receiver', () => {
       assert.equal(count('prune'), 2)
     })
 
+    it("keeps the last verified backup of this cluster if another cluster's backup has arrived later", async () => {
+      await run(3 * minute, minute, ['shop'])
+      const { id } = (await site.snapshots('shop')).at(-1)!
+      await site.upload('shop', { cluster: 'another' })
+      await pass(10 * minute)
+      await run(3 * hour, 30 * minute, ['shop'])
+      assert.ok((await site.snapshots('shop')).some((each) => each.id === id))
+    })
+
     it('keeps all backups of a damaged repository', async () => {
       await run(20 * minute, 10 * minute, ['shop'])
       damage()

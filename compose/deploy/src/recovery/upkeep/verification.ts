@@ -91,7 +91,7 @@ export async function verifyFurtherTarget(
 
 /** @param snapshots in the order of their arrival */
 async function verify(
-  { restic }: RecoveryContext,
+  { restic, files }: RecoveryContext,
   history: TaskHistory,
   { key, repository }: Task,
   snapshots: readonly Snapshot[],
@@ -101,7 +101,10 @@ async function verify(
     history.note(key, { isDamaged: true })
     throw new Error(`${messageOf(error)}. Old backups are kept. See "Repair a repository" in docs/guides/backups.md`)
   })
-  history.note(key, { isDamaged: false, verifiedId: snapshots.at(-1)?.id })
+  // The snapshots of other clusters stay anyway.
+  const ownCluster = files.settings()?.cluster
+  const newest = snapshots.findLast(({ cluster }) => !cluster || cluster === ownCluster) ?? snapshots.at(-1)
+  history.note(key, { isDamaged: false, verifiedId: newest?.id })
 }
 
 /** The first upload may take hours, and the sender reports its failure. @throws Error if the repository has had backups */
