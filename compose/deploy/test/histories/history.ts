@@ -10,22 +10,36 @@ import { User } from './user.ts'
 interface Outline<D extends Driver> {
   begin(user: User<D>): Promise<void>
   steps: Record<string, Step<User<D>>>
+  /** The other steps before the last step are random. */
+  firstSteps: string[]
   lastStep: string
   afterStep?(user: User<D>): void
 }
 
 /** Ends with a restore, and closes the driver. @returns `User.counts` @throws Error with the seed and the history */
-export const runHistory = (driver: Driver, seed: number, length = 10): Promise<User['counts']> =>
+export const runHistory = (
+  driver: Driver,
+  seed: number,
+  length = 10,
+  firstSteps: string[] = [],
+): Promise<User['counts']> =>
   run(new User(driver, seed), seed, length, {
     begin,
+    firstSteps,
     steps: { ...steps, ...retentionSteps },
     lastStep: 'restore the project',
   })
 
 /** Like `runHistory`, but ends with a promised takeover. */
-export const runFailoverHistory = (driver: FailoverDriver, seed: number, length = 10): Promise<User['counts']> =>
+export const runFailoverHistory = (
+  driver: FailoverDriver,
+  seed: number,
+  length = 10,
+  firstSteps: string[] = [],
+): Promise<User['counts']> =>
   run(new User(driver, seed), seed, length, {
     begin: beginWithFailover,
+    firstSteps,
     steps: failoverSteps,
     lastStep: 'takeover',
     afterStep: checkOldData,
@@ -35,7 +49,7 @@ async function run<D extends Driver>(
   user: User<D>,
   seed: number,
   length: number,
-  { begin, steps, lastStep, afterStep }: Outline<D>,
+  { begin, steps, firstSteps, lastStep, afterStep }: Outline<D>,
 ): Promise<User['counts']> {
   try {
     await begin(user)
@@ -44,7 +58,7 @@ async function run<D extends Driver>(
       const choices = Object.entries(steps).flatMap(([name, { weight, isPossible = () => true }]) =>
         Array<string>(isPossible(user) ? weight : 0).fill(name),
       )
-      const name = number === length ? lastStep : user.pick(choices)
+      const name = number === length ? lastStep : (firstSteps[number - 1] ?? user.pick(choices))
       user.log.push(`# ${number}. ${name}`)
       user.count(name)
       user.write()
