@@ -38,6 +38,13 @@ describe('the data of a project', () => {
     web: { image: `app:${version}`, dependencies: ['migrate'] },
   })
 
+  it('counts as replaced if the service gets another volume on another host', async () => {
+    await prepare({ db: { ...db, host: 'host2' } })
+    await bench.apply({ db: { ...db, host: 'host3', volumes: ['other:/data'] } })
+    await bench.expect('backup now shop')
+    assert.equal(offeredTimes(await bench.expect('restore --yes shop', 1)).length, 2)
+  })
+
   describe('in a restore', () => {
     it('is from one moment, although two services have written it', async () => {
       await bench.apply({ db: { ...db, host: 'host2' }, web: { ...db, host: 'host2', volumes: ['uploads:/data'] } })

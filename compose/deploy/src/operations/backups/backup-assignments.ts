@@ -6,7 +6,7 @@ import { intervalText } from '../../model/backups/backup-policy.ts'
 import { type BackupAssignment, type DataSurvey, nextEpoch } from '../../model/backups/backup-records.ts'
 import { repositoryNameOf } from '../../model/backups/recovery-plan.ts'
 import { dataKeyOf } from '../../model/backups/snapshots.ts'
-import type { HostContainer } from '../../model/observed-record.ts'
+import { type HostContainer, isAnonymousVolume } from '../../model/observed-record.ts'
 import { highestEpochOf } from '../../model/project-record.ts'
 import { inStartOrder } from '../../model/start-order.ts'
 import type { Resources } from '../../resources/resources.ts'
@@ -132,8 +132,8 @@ async function surveyData(
     !isRestored && (former === undefined || (staysInPlace && formerMounts.some((mount) => !mounts.includes(mount))))
   const ask = async (): Promise<DataSurvey> => {
     if (mounts.length === 0) return { data: {}, skipped: [] }
-    const moved = staysInPlace || isRestored ? undefined : former?.survey?.data
-    if ((await recovery.current()).includes(host)) return recovery.call(host, 'surveyData', lists, moved ?? {})
+    const moved = staysInPlace || isRestored ? {} : withoutUnmountedVolumes(former?.survey?.data ?? {}, mounts)
+    if ((await recovery.current()).includes(host)) return recovery.call(host, 'surveyData', lists, moved)
     const { items, skipped } = await recovery.call(host, 'locate', lists, [])
     return {
       data: Object.fromEntries(items.map((item) => [item.name, { key: dataKeyOf(item), id: '', isNew }])),
@@ -146,6 +146,13 @@ async function surveyData(
   // A backup with an empty directory must not arm a standby for data that is no longer disposable.
   const hasSameContent = hasSameMounts && `${omissionsIn(formerModes)}` === `${omissionsIn(modes)}`
   return { ...data, former, survey: known ?? (await ask()), staysInPlace, hasSameContent, isNew }
+}
+
+/** A move keeps the name of a volume, so a volume with another name has other data. @param mounts `TARGET=SOURCE` for each mount */
+function withoutUnmountedVolumes(identities: DataSurvey['data'], mounts: readonly string[]): DataSurvey['data'] {
+  const mayBeMounted = (key: string): boolean =>
+    key.startsWith('/') || isAnonymousVolume(key) || mounts.some((mount) => mount.endsWith(`=${key}`))
+  return Object.fromEntries(Object.entries(identities).filter(([, { key }]) => mayBeMounted(key)))
 }
 
 const omissionsIn = (modes: readonly string[]): string[] => modes.filter((each) => !each.endsWith('=write-once'))
