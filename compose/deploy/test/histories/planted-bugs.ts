@@ -164,10 +164,10 @@ export const plantedBugs: Record<string, PlantedBug> = {
     replace: 'false',
     foundBy: 'months',
   },
-  'months: one project takes all room': {
-    file: 'model/backups/room-shares.ts',
-    find: 'fastest.growth === 0',
-    replace: 'true',
+  'months: one project stops the others': {
+    file: 'recovery/upkeep/room.ts',
+    find: 'set.project === project && state.refusal !== undefined',
+    replace: 'state.refusal !== undefined',
     foundBy: 'months',
   },
   'months: a refusal never ends': {
