@@ -212,7 +212,7 @@ describe('the history of a service', () => {
   it('is refused by a host that does not receive the repository', async () => {
     await drainReceiver()
     const { files } = bench.contextOf('host3')
-    files.savePlan('shop', { jobs: [], received: [{ ...set, service: 'other', epoch: 1 }] })
+    files.savePlan('shop', { jobs: [], received: [{ ...set, service: 'other', epoch: 1 }], services: ['db', 'other'] })
     await bench.startProcess('host3')
     assertMentions((await passNow())!, 'host3 does not receive')
     assertOnlyOn('host1')

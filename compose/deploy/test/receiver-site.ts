@@ -36,6 +36,7 @@ export class ReceiverSite {
     this.upkeep.reload({
       received: received.map((project) => ({ ...setOf(project), epoch: 1, credential: htpasswdHash('secret') })),
       held: held.map((project) => ({ ...setOf(project), epoch: 1 })),
+      services: new Map(),
       furtherUploads: [],
     })
     this.#history.keep(this.upkeep.keys)

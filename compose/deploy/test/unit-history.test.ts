@@ -87,6 +87,32 @@ describe('the history of a unit', () => {
     assertOnlyOn('host1')
   })
 
+  it('includes the backups of a renamed service', async () => {
+    await bench.apply({ sql: { image: 'db:1', volumes: ['rows:/rows'] } })
+    await bench.advance(minute)
+    await bench.untilRoles('host1 host2 armed')
+    await handOver('host2 host1 armed')
+    const exposed = () =>
+      bench.processes
+        .get('host2')!
+        .worker.reports()
+        .filter(({ kind }) => kind === 'history')
+    assert.ok(
+      exposed().some(({ service, oldestAt }) => service === 'sql' && oldestAt === Math.min(...Object.values(early))),
+    )
+    await wait(60 * minute)
+    assertOnlyOn('host1')
+    assert.deepEqual(exposed(), [])
+    // A host verifies one repository at a time.
+    for (let hours = 0; hours < 4; hours++) await wait(60 * minute)
+    assertOnlyOn('host1')
+    const kept = bench.processes
+      .get('host1')!
+      .worker.reports()
+      .filter(({ kind }) => kind === 'history')
+    assert.ok(kept.length > 0 && kept.every(({ at, oldestAt }) => at > 0 && oldestAt === undefined))
+  })
+
   it('is kept if the handover is reversed during the copy', async () => {
     await handOver('host2 host1 armed')
     const verification = Promise.withResolvers<void>()

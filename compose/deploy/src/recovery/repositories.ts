@@ -1,8 +1,8 @@
 /** How restic reaches each kind of repository. */
 import { hash } from 'node:crypto'
-import { existsSync, statSync } from 'node:fs'
+import { existsSync, readdirSync, statSync } from 'node:fs'
 import type { BackupJob, BackupSettings, BackupSource, DataSet, FurtherTarget } from '../model/backups/recovery-plan.ts'
-import { readableTargets, repositoryNameOf } from '../model/backups/recovery-plan.ts'
+import { dataSetNamed, readableTargets, repositoryNameOf } from '../model/backups/recovery-plan.ts'
 import { type Snapshot, snapshotOf } from '../model/backups/snapshots.ts'
 import type { RecoveryContext } from './context.ts'
 import type { RecoveryFiles } from './recovery-files.ts'
@@ -64,6 +64,15 @@ export async function snapshotsIn({ restic }: RecoveryContext, repository: Repos
     const file = statSync(`${repository.url}/snapshots/${snapshot.id}`, { throwIfNoEntry: false })
     return file ? { ...snapshot, arrivedAt: Math.floor(file.mtimeMs) } : []
   })
+}
+
+/** Empty if the directory cannot be read. Only a receiver needs that disk, and its verifications report the fault. */
+export function localDataSets({ files }: RecoveryContext): DataSet[] {
+  try {
+    return readdirSync(files.repositories).flatMap((name) => dataSetNamed(name) ?? [])
+  } catch {
+    return []
+  }
 }
 
 export const hasLocalRepository = ({ files }: RecoveryContext, set: DataSet): boolean =>

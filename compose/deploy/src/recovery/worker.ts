@@ -64,8 +64,9 @@ export class RecoveryWorker {
     const { upkeep } = this.#scheduler
     this.#heldHistories = new HeldHistories(context, upkeep, () => this.#scheduler.reload())
     this.#incomingHistories = new IncomingHistories(context, {
+      receivesBackups: () => upkeep.received.length > 0,
       // The plans of an abandoned host are out of date.
-      received: () => (this.#standing === 'abandoned' ? [] : upkeep.received),
+      isHomeOf: (set) => this.#standing !== 'abandoned' && upkeep.isHomeOf(set),
       refuses: (project) => upkeep.refuses(project),
     })
     this.#standby = new StandbyData(context, new StandbyBackups(context, (job) => this.#scheduler.upkeep.damageOf(job)))
@@ -237,10 +238,9 @@ export class RecoveryWorker {
   }
 
   reports(): BackupReport[] {
-    return this.#scheduler.reports().map((report) => {
-      const notices = report.kind === 'history' ? this.#heldHistories.noticesOf(report) : []
-      return notices.length > 0 ? { ...report, notices: [...notices, ...(report.notices ?? [])] } : report
-    })
+    return this.#scheduler
+      .reports()
+      .map((each) => (each.kind === 'history' ? this.#heldHistories.completed(each) : each))
   }
 
   /** The agent may have lost the registration, so each report begins by looking. */

@@ -47,7 +47,11 @@ describe('a history with the real restic', function () {
     }
     const parts = { host, address, files, restic, startRestServer, historyNetwork }
     const context = { ...parts, now: Date.now, usableSpace: () => 1e12, log() {} } as unknown as RecoveryContext
-    await new IncomingHistories(context, { received: () => [set], refuses: () => false }).follow()
+    await new IncomingHistories(context, {
+      receivesBackups: () => true,
+      isHomeOf: () => true,
+      refuses: () => false,
+    }).follow()
     return context
   }
   async function upload(context: RecoveryContext, arrival: number, tags: string[]): Promise<void> {

@@ -9,12 +9,7 @@ import { fail } from 'rollcall-installer/lib/errors'
 import { linesOf } from 'rollcall-installer/lib/text'
 import { inParallel } from 'rollcall-installer/lib/waiting'
 import { copiedRepository } from '../../model/backups/copied-repository.ts'
-import {
-  type DataSet,
-  dataSetsIn,
-  recoveryDirectory,
-  repositoriesDirectory,
-} from '../../model/backups/recovery-plan.ts'
+import { dataSetNamed, recoveryDirectory, repositoriesDirectory } from '../../model/backups/recovery-plan.ts'
 import { messageOf } from '../../model/errors.ts'
 import { isProjectName, projectsDirectory } from '../../model/host-paths.ts'
 import { dataOnHost } from '../../model/recorded-data.ts'
@@ -83,10 +78,6 @@ async function repositoriesOn({ machine }: Shell): Promise<StoredRepository[]> {
 
 const projectOf = ({ name }: StoredRepository): string => name.replace(/\..*/, '')
 
-/** Undefined for a directory that Rollcall has not named. */
-const dataSetOf = (repository: StoredRepository): DataSet | undefined =>
-  dataSetsIn(projectOf(repository), [repository.name])[0]
-
 const hasRepository = ({ repositories }: Destination, name: string): boolean =>
   repositories.some(({ path }) => path === name)
 
@@ -99,7 +90,7 @@ async function chooseDestination(
   destinations: readonly Destination[],
 ): Promise<Destination> {
   const project = projectOf(repository)
-  const set = dataSetOf(repository)
+  const set = dataSetNamed(repository.name)
   const projects = await records.projects()
   const volumes = await records.volumes('stale')
   const assignment = new Map(projects).get(project)?.backups?.[repository.name]
@@ -162,7 +153,7 @@ async function copyRepository(
   machine.check(task, await pipeFrom(host.machine.spawn(pack), (input) => machine.run(unpack, { input })))
   if (!hasRepository(destination, name)) return void (await storeAs(name))
   try {
-    const set = dataSetOf(repository)
+    const set = dataSetNamed(repository.name)
     if (set === undefined) throw new Error('Rollcall has not created that repository')
     await recovery.call(hostNamed(cluster, destination.name), 'mergeHistory', set)
   } catch (error) {

@@ -73,13 +73,15 @@ export interface DataSet {
 export const repositoryNameOf = ({ project, service, dataHost }: DataSet): string =>
   `${project}.${service}${dataHost && `@${dataHost}`}`
 
-/** The data sets of the project among these names of repositories. */
-export function dataSetsIn(project: string, names: readonly string[]): DataSet[] {
-  return names.flatMap((name) => {
-    const [, owner, service = '', dataHost = ''] = /^([^.]+)\.([\w.-]+)(?:@([\w.-]+))?$/.exec(name) ?? []
-    return owner === project ? { project, service, dataHost } : []
-  })
+/** Undefined for a name that Rollcall has not given to a repository. */
+export function dataSetNamed(name: string): DataSet | undefined {
+  const [, project, service = '', dataHost = ''] = /^([^.]+)\.([\w.-]+)(?:@([\w.-]+))?$/.exec(name) ?? []
+  return project === undefined ? undefined : { project, service, dataHost }
 }
+
+/** The data sets of the project among these names of repositories. */
+export const dataSetsIn = (project: string, names: readonly string[]): DataSet[] =>
+  names.flatMap((name) => dataSetNamed(name) ?? []).filter((set) => set.project === project)
 
 export interface BackupJob extends DataSet {
   /** Increases when the data is deployed, moved or restored, and when the mounts change. See `nextEpoch`. */

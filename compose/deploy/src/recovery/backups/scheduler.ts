@@ -56,9 +56,11 @@ export class Scheduler {
     const context = this.#context
     const { files, log } = context
     this.#changes = changes
+    const services = new Map<string, string[]>()
     const plans = files.projects().flatMap((project) => {
       try {
-        const { jobs = [], received = [], held = [] } = files.plan(project) ?? {}
+        const { jobs = [], received = [], held = [], services: names = [] } = files.plan(project) ?? {}
+        services.set(project, names)
         const own = changes.filter((each) => each.project === project)
         const isKept = ({ service }: DataSet): boolean => !own.some((each) => each.service === service)
         return [{ jobs: jobs.filter(isKept), received: received.filter(isKept), held: held.filter(isKept) }, ...own]
@@ -71,6 +73,7 @@ export class Scheduler {
     this.upkeep.reload({
       received: plans.flatMap(({ received }) => received),
       held: plans.flatMap(({ jobs, held = [] }) => [...jobs, ...held]),
+      services,
       furtherUploads: this.#uploads.filter(({ isFurtherTarget }) => isFurtherTarget),
     })
     this.#history.keep([

@@ -2,7 +2,7 @@
  * The holder's side: decides when each repository that this host no longer receives is passed on to its receiver. One history travels at a
  * time. A change of the receiver ends the pass, so two hosts never delete their repositories on each other's word.
  */
-import type { BackupNotice } from 'registry/backup-reports'
+import type { BackupNotice, BackupReport } from 'registry/backup-reports'
 import type { Millis } from 'registry/model'
 import * as z from 'zod/mini'
 import { type DataSet, type HeldBackup, repositoryNameOf } from '../../model/backups/recovery-plan.ts'
@@ -94,7 +94,24 @@ export class HeldHistories {
     return outcomes
   }
 
-  noticesOf(set: DataSet): BackupNotice[] {
+  /** Adds the failure of a pass. `status` knows no former service, so its history counts towards a current service. */
+  completed(report: BackupReport): BackupReport {
+    const notices = [...this.#noticesOf(report), ...(report.notices ?? [])]
+    const result = notices.length > 0 ? { ...report, notices } : report
+    const companion = this.#upkeep.companionOf(report)
+    if (companion === undefined) return result
+    const { oldestAt, failure, ...rest } = result
+    return {
+      ...rest,
+      service: companion.service,
+      dataHost: companion.dataHost,
+      failure: failure && `the repository ${repositoryNameOf(report)}: ${failure}`,
+      // The repository may have other data, and must not lengthen the reach of the current service.
+      ...(oldestAt !== undefined && !this.#upkeep.isHomeOf(report) && { oldestAt }),
+    }
+  }
+
+  #noticesOf(set: DataSet): BackupNotice[] {
     const held = this.#heldSet(repositoryNameOf(set))
     const failure = held && this.#failureOf(held)
     if (!failure) return []

@@ -171,5 +171,12 @@ async function restoreArrivals(context: RecoveryContext, { set, offer, receivedA
 /** The data of a snapshot that did not fit would take the room of the uploads. */
 async function removeUnusedData(context: RecoveryContext, set: DataSet): Promise<void> {
   const lock = await lockIdleRepository(context.files, set)
-  if (lock) await context.restic.prune(localRepository(context, set), []).finally(() => lock.release())
+  const { restic } = context
+  const repository = localRepository(context, set)
+  try {
+    // A prune might keep a forged copy of some data. The thinning verifies such a repository first.
+    if (lock && !(await restic.hasDuplicates(repository))) await restic.prune(repository, [])
+  } finally {
+    lock?.release()
+  }
 }

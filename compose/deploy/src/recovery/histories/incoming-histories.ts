@@ -1,5 +1,5 @@
 /** The receiver's side: takes over the histories of the repositories that this host receives. */
-import { type DataSet, repositoryNameOf } from '../../model/backups/recovery-plan.ts'
+import { type DataSet, dataSetNamed } from '../../model/backups/recovery-plan.ts'
 import { SerialQueues } from '../../model/serial-queues.ts'
 import type { RecoveryContext } from '../context.ts'
 import { requireSettings } from '../repositories.ts'
@@ -7,8 +7,8 @@ import { importHistory } from './history-import.ts'
 import { type HistoryRequest, listenForRequests, type Transfer } from './history-protocol.ts'
 
 interface ReceiverRole {
-  /** The repositories whose home is this host now. */
-  received(): readonly DataSet[]
+  receivesBackups(): boolean
+  isHomeOf(set: DataSet): boolean
   /** Whether this host lacks the room for the project's uploads. */
   refuses(project: string): boolean
 }
@@ -29,7 +29,7 @@ export class IncomingHistories {
   /** Call whenever the roles may have changed. */
   async follow(): Promise<void> {
     for (const [controller, name] of this.#imports) if (!this.#setOf(name)) controller.abort(this.#refusalOf(name))
-    if (this.#isListening || this.#role.received().length === 0) return
+    if (this.#isListening || !this.#role.receivesBackups()) return
     this.#isListening = true
     await listenForRequests(this.#context, (request, transfer) => this.#serve(request, transfer)).catch((error) => {
       this.#isListening = false
@@ -66,7 +66,8 @@ export class IncomingHistories {
   }
 
   #setOf(name: string): DataSet | undefined {
-    return this.#role.received().find((set) => repositoryNameOf(set) === name)
+    const set = dataSetNamed(name)
+    return set && this.#role.isHomeOf(set) ? set : undefined
   }
 
   #refusalOf(name: string): Error {

@@ -2,6 +2,7 @@
 import { existsSync, readdirSync } from 'node:fs'
 import type { BackupReport } from 'registry/backup-reports'
 import type { Millis } from 'registry/model'
+import { companionOf, type HostRoles } from '../../model/backups/former-services.ts'
 import {
   type DataSet,
   type HeldBackup,
@@ -14,7 +15,7 @@ import type { Task } from '../backups/backup-tasks.ts'
 import type { TaskHistory } from '../backups/task-history.ts'
 import { reportOf } from '../backups/task-reports.ts'
 import type { RecoveryContext } from '../context.ts'
-import { hasLocalRepository, localRepository } from '../repositories.ts'
+import { hasLocalRepository, localDataSets, localRepository } from '../repositories.ts'
 import { BackupClock } from './backup-clock.ts'
 import { Receiver } from './receiver.ts'
 import { Room } from './room.ts'
@@ -22,10 +23,7 @@ import { lacksVerification, Thinning } from './thinning.ts'
 import { verifyFurtherTarget, verifyOnThisHost } from './verification.ts'
 import { WatchedRepository } from './watched-repository.ts'
 
-interface UpkeepPlan {
-  received: readonly ReceivedBackup[]
-  /** Whether or not this host has their repositories. */
-  held: readonly HeldBackup[]
+interface UpkeepPlan extends HostRoles {
   furtherUploads: readonly Task[]
 }
 
@@ -48,7 +46,7 @@ export class Upkeep {
   /** The repositories on this host, by the key of their verification. */
   #watched = new Map<string, WatchedRepository>()
   #reviewFailure = ''
-  #plan: UpkeepPlan = { received: [], held: [], furtherUploads: [] }
+  #plan: UpkeepPlan = { received: [], held: [], services: new Map(), furtherUploads: [] }
 
   constructor(context: RecoveryContext, history: TaskHistory) {
     this.#context = context
@@ -66,7 +64,11 @@ export class Upkeep {
   /** The repositories on this host that no longer get backups. */
   get held(): HeldBackup[] {
     const receivedNames = this.received.map(repositoryNameOf)
-    const byName = new Map(this.#plan.held.map((set) => [repositoryNameOf(set), set]))
+    const ofFormerServices = localDataSets(this.#context).flatMap((set): HeldBackup[] => {
+      const companion = this.companionOf(set)
+      return companion ? [{ ...set, epoch: companion.epoch, receiver: companion.receiver }] : []
+    })
+    const byName = new Map([...this.#plan.held, ...ofFormerServices].map((set) => [repositoryNameOf(set), set]))
     return [...byName.values()].filter(
       (set) => !receivedNames.includes(repositoryNameOf(set)) && hasLocalRepository(this.#context, set),
     )
@@ -75,6 +77,17 @@ export class Upkeep {
   /** In the `TaskHistory`. */
   get keys(): string[] {
     return this.#verifications.map(({ key }) => key)
+  }
+
+  /** Undefined unless the repository is that of a former service. */
+  companionOf(set: DataSet): HeldBackup | undefined {
+    return companionOf(set, this.#plan)
+  }
+
+  /** Whether the repository belongs on this host. */
+  isHomeOf(set: DataSet): boolean {
+    const name = repositoryNameOf(this.companionOf(set) ?? set)
+    return this.received.some((each) => repositoryNameOf(each) === name)
   }
 
   reload(plan: UpkeepPlan): void {
@@ -187,7 +200,11 @@ export class Upkeep {
   /** A repository that returns later has nothing to do with the earlier results. */
   #forgetPassedHistories(): void {
     const present = [...this.received, ...this.held].map(repositoryNameOf)
-    for (const set of this.#plan.held.filter((each) => !present.includes(repositoryNameOf(each)))) {
+    const known = [
+      ...this.#plan.held,
+      ...[...this.#watched.values()].map(({ set }) => set).filter((set) => this.companionOf(set)),
+    ]
+    for (const set of known.filter((each) => !present.includes(repositoryNameOf(each)))) {
       const key = verificationKeyOf(set, this.#context.host)
       this.#history.remove(key)
       this.#watched.delete(key)
