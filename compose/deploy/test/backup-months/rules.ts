@@ -49,6 +49,7 @@ export class Rules {
   checkUpload(project: Project, failure: string): void {
     const simulation = this.#simulation
     const { receiver, name } = project
+    const { size, churn } = project.settings
     this.checkDisk(receiver)
     if (failure === '') {
       if (project.isRefused) simulation.count('uploads accepted again')
@@ -64,7 +65,9 @@ export class Rules {
       !project.settings.isModest || receiver.otherBytes > 0,
       `other projects have stopped the backups of ${name}`,
     )
-    assert.ok(!this.#isRoomy(receiver, 2 * hour), `${receiver.name} has room, and refuses ${name}`)
+    // The settings suit the first receiver, and a later receiver may be too small for a single backup.
+    const fits = Math.max(size, 1.5 * churn * project.load) < receiver.diskSize / 3
+    assert.ok(!(fits && this.#isRoomy(receiver, 2 * hour)), `${receiver.name} has room, and refuses ${name}`)
     this.#requireStatus(project, /no room|is full|has failed/, `${receiver.name} refuses the uploads`)
   }
 
