@@ -24,7 +24,7 @@ export class KeptBackups {
     this.#user = user
   }
 
-  /** The listed backups that only the host with their data has. The repository of a service without backups of its own stays where it is. */
+  /** The listed backups that only the host with their data has. Leaves out a service that no longer has backups of its own, whose history `status` does not show. */
   get exposed(): Backup[] {
     return this.#listed.filter(({ service, places }) => {
       const { host, interval } = named(this.#user.containers, service) ?? {}
