@@ -209,6 +209,15 @@ describe('the history of a service', () => {
     assertOnlyOn('host3')
   })
 
+  it('counts as a backup if the new host of the data is lost before its first backup', async () => {
+    await bench.expect('move --yes shop db host1')
+    await bench.expect('protect')
+    await bench.advance(0)
+    const [receiver] = hostsWithRepository(bench)
+    bench.cutPower('host1')
+    assertMentions(await bench.expect('abandon --yes host1'), `earlier backups on ${receiver}`)
+  })
+
   it('is refused by a host that does not receive the repository', async () => {
     await drainReceiver()
     const { files } = bench.contextOf('host3')

@@ -87,7 +87,7 @@ export async function abandon(cluster: Cluster, args: string[], open = resources
       .filter((service) => mayRun || deployed.includes(service))
   })
   log(`Services on ${name}: ${services.join(', ') || 'none'}`)
-  const reports = (await reportedBackups(cluster)).filter(({ host }) => host === name)
+  const reports = await reportsAbout(cluster, name, lost)
   log(describeLostData(name, lost, reports))
   if (services.length > 0) log('The same applies to the anonymous volumes of these services.')
   if (!restores && !abandoned.has(name)) await warnOfMirrors(resources, name)
@@ -133,7 +133,7 @@ export async function abandon(cluster: Cluster, args: string[], open = resources
   const earlier = abandoned.has(name) ? [...records.keys()] : []
   if (recreates)
     affected = await recreateProjects(resources, affected, earlier, predecessors).finally(() => hosts.close())
-  else if (reports.some(({ at }) => at > 0))
+  else if (reports.some(({ at, oldestAt }) => at > 0 || oldestAt !== undefined))
     print(`To restore the backups before "up" starts with empty data, run "docker rollcall abandon --restore ${name}".`)
   hosts.close()
   await adviseDeployment(resources, affected)
@@ -141,15 +141,25 @@ export async function abandon(cluster: Cluster, args: string[], open = resources
   return Number(recreates && affected.length > 0)
 }
 
-function describeLostData(name: string, lost: ReturnType<typeof dataOnHost>, reports: readonly BackupReport[]): string {
+type LostData = ReturnType<typeof dataOnHost>
+
+/** Includes the repositories on other hosts, because a host may be lost after a move and before its first backup. */
+async function reportsAbout(cluster: Cluster, name: string, lost: LostData): Promise<BackupReport[]> {
+  const hasLostData = ({ project, service, oldestAt }: BackupReport): boolean =>
+    oldestAt !== undefined && lost.some((each) => each.project === project && each.service === service)
+  return (await reportedBackups(cluster)).filter((report) => report.host === name || hasLostData(report))
+}
+
+function describeLostData(name: string, lost: LostData, reports: readonly BackupReport[]): string {
   const rows = lost.map(({ project, service = '-', data }) => {
     const sharing = lost.filter((other) => other.data === data && other.project === project)
-    const at = Math.max(
-      ...sharing.map((other) =>
-        newestBackupTime(reports.filter((each) => each.project === project && each.service === other.service)),
-      ),
+    const byService = sharing.map((other) =>
+      reports.filter((each) => each.project === project && each.service === other.service),
     )
-    return [project || '-', service, data, at > 0 ? `${ageText(Date.now() - at)} old` : 'no backup']
+    const at = Math.max(...byService.map(newestBackupTime))
+    const repository = byService.flat().find(({ target, oldestAt }) => target !== name && oldestAt !== undefined)
+    const withoutTime = repository ? `earlier backups on ${repository.target}` : 'no backup'
+    return [project || '-', service, data, at > 0 ? `${ageText(Date.now() - at)} old` : withoutTime]
   })
   return rows.length === 0
     ? `No named volume or data directory is recorded on ${name}.`
