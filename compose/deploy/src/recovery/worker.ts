@@ -240,7 +240,7 @@ export class RecoveryWorker {
   reports(): BackupReport[] {
     return this.#scheduler
       .reports()
-      .map((each) => (each.kind === 'history' ? this.#heldHistories.completed(each) : each))
+      .map((each) => (each.kind === 'history' ? this.#heldHistories.completed(each, this.#scheduler.jobs) : each))
   }
 
   /** The agent may have lost the registration, so each report begins by looking. */

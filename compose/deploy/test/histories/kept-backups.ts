@@ -7,6 +7,7 @@ import { type Backup, named } from './model.ts'
 import type { User } from './user.ts'
 
 const hour = 3_600_000
+const exposure = /The copy on another host|only on the host that has/
 
 const titleOf = ({ service, time }: Backup): string => `the backup of ${service} from ${time}`
 const has = (backups: Backup[], wanted: Backup): boolean => backups.some((each) => titleOf(each) === titleOf(wanted))
@@ -24,12 +25,11 @@ export class KeptBackups {
     this.#user = user
   }
 
-  /** The listed backups that only the host with their data has. Leaves out a service that no longer has backups of its own, whose history `status` does not show. */
+  /** The listed backups that only the host with their data has. */
   get exposed(): Backup[] {
     return this.#listed.filter(({ service, places }) => {
       const { host, interval } = named(this.#user.containers, service) ?? {}
-      const isRetired = this.#user.log.some((line) => line.includes(` ${service} gets no more backups`))
-      return interval && !isRetired && places.every((place) => place === host)
+      return interval && places.every((place) => place === host)
     })
   }
 
@@ -96,12 +96,16 @@ export class KeptBackups {
     if (this.exposed.length === 0) return
     const { Backups } = await this.#user.driver.simulation!.status()
     for (const [service, exposed] of Map.groupBy(this.exposed, (each) => each.service)) {
-      const { Status, Text = '' } = Backups.find(({ Service }) => Service === `shop-${service}`) ?? {}
+      // The history of a service without backups of its own counts towards another service.
+      const isRetired = this.#user.log.some((line) => line.includes(` ${service} gets no more backups`))
+      const isItsRow = ({ Service, Text }: (typeof Backups)[number]): boolean =>
+        isRetired ? exposure.test(Text) : Service === `shop-${service}`
+      const { Status, Text = '' } = Backups.find(isItsRow) ?? {}
       const fault = `only the host with the data has ${titleOf(exposed[0]!)}, but status says "${Text}"`
-      assert.ok(Status !== 'passing' && /The copy on another host|only on the host that has/.test(Text), fault)
+      assert.ok(Status !== 'passing' && exposure.test(Text), fault)
       const [, reach] = /The copy on another host reaches back to (\S+ \S+)/.exec(Text) ?? []
       const safe = this.#listed.filter((each) => each.service === service && !exposed.includes(each))
-      if (reach && Object.keys(this.#user.model.clockErrors).length === 0)
+      if (reach && !isRetired && Object.keys(this.#user.model.clockErrors).length === 0)
         assert.ok(
           safe.some(({ time }) => Date.parse(time) <= Date.parse(`${reach}Z`)),
           fault,

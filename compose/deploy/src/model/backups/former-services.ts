@@ -7,7 +7,7 @@ import type { DataSet, HeldBackup, ReceivedBackup } from './recovery-plan.ts'
 /** The parts of one host in the backups of all projects. */
 export interface HostRoles {
   received: readonly ReceivedBackup[]
-  /** Whether or not this host has their repositories. */
+  /** Whether or not this host has their repositories. The host's own jobs come first. */
   held: readonly HeldBackup[]
   /** The services that have backups on any host, by project. */
   services: ReadonlyMap<string, readonly string[]>

@@ -72,7 +72,7 @@ export class Scheduler {
     this.#uploads = plans.flatMap(({ jobs }) => jobs.flatMap((job) => uploadsOf(context, job)))
     this.upkeep.reload({
       received: plans.flatMap(({ received }) => received),
-      held: plans.flatMap(({ jobs, held = [] }) => [...jobs, ...held]),
+      held: [...plans.flatMap(({ jobs }) => jobs), ...plans.flatMap(({ held = [] }) => held)],
       services,
       furtherUploads: this.#uploads.filter(({ isFurtherTarget }) => isFurtherTarget),
     })

@@ -94,20 +94,24 @@ export class HeldHistories {
     return outcomes
   }
 
-  /** Adds the failure of a pass. `status` knows no former service, so its history counts towards a current service. */
-  completed(report: BackupReport): BackupReport {
+  /**
+   * Adds the failure of a pass. `status` knows no former service, so its history counts towards a current service.
+   * @param jobs the data that this host runs
+   */
+  completed(report: BackupReport, jobs: readonly DataSet[]): BackupReport {
     const notices = [...this.#noticesOf(report), ...(report.notices ?? [])]
     const result = notices.length > 0 ? { ...report, notices } : report
     const companion = this.#upkeep.companionOf(report)
     if (companion === undefined) return result
     const { oldestAt, failure, ...rest } = result
+    const isBesideData = jobs.some((job) => repositoryNameOf(job) === repositoryNameOf(companion))
     return {
       ...rest,
       service: companion.service,
       dataHost: companion.dataHost,
       failure: failure && `the repository ${repositoryNameOf(report)}: ${failure}`,
       // The repository may have other data, and must not lengthen the reach of the current service.
-      ...(oldestAt !== undefined && !this.#upkeep.isHomeOf(report) && { oldestAt }),
+      ...(oldestAt !== undefined && isBesideData && { oldestAt }),
     }
   }
 
