@@ -193,6 +193,19 @@ describe('the room on a receiver', () => {
       assert.equal(await snapshotCount('blog'), 3 + 1 + 25)
     })
 
+    it('gives its advice once for a project that it has thinned and then refused', async () => {
+      sizes.shop = gigabyte
+      await run(50 * minute, 2 * minute)
+      sizes.shop = 100 * gigabyte
+      await site.upload('shop')
+      assert.deepEqual(site.noticeKinds('shop').toSorted(), ['full', 'thinned'])
+      const advising = site.report('shop')!.notices!.filter(({ text }) => text.includes('backup rm shop'))
+      assert.deepEqual(
+        advising.map(({ kind }) => kind),
+        ['full'],
+      )
+    })
+
     it('accepts a refused project again whose uploads have become small', async () => {
       await run(30 * minute, 10 * minute)
       sizes.shop = 100 * gigabyte

@@ -81,7 +81,7 @@ export class Room {
     if (thinnedAt !== undefined && Math.abs(now() - thinnedAt) < thinnedNoticeDuration)
       notices.push({
         kind: 'thinned',
-        text: `${host} is short of room, and has deleted backups of the last day early. The daily and older backups stay. ${remedies}`,
+        text: `${host} is short of room, and has deleted backups of the last day early. The daily and older backups stay${refusal ? '' : `. ${remedies}`}`,
       })
     return notices
   }
