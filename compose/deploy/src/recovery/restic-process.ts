@@ -140,6 +140,9 @@ function explanationOf(title: string, kind: FailureKind, output: string): string
   if (kind === 'wrongPassword') return `the backup password does not open the repository on ${title}`
   if (kind === 'full' && /^ignoring error/.test(output))
     return 'the disk for the restored data is full. Free some space'
+  // A receiver refuses a project before its disk is full, to keep room for the other projects.
+  if (kind === 'full' && !title.includes(':') && output.includes('(507)'))
+    return `the disk of ${title} is full, or has too little room for this project. Free some space there, or delete backups with "docker rollcall backup rm"`
   if (kind === 'full') return `the disk of ${title} is full. Free some space there`
   // Only a further target has a URL as its title.
   const undeletable = title.includes(':') ? undeletableKindIn(output) : undefined

@@ -88,7 +88,7 @@ describe('a receiver with a small disk', function () {
       failure = await upload('shop', 4 * megabyte, { cluster: 'another' })
       await site.work()
     }
-    assert.match(failure, /the disk of host1 is full/)
+    assert.match(failure, /the disk of host1 is full, or has too little room .* "docker rollcall backup rm"/)
     assert.deepEqual(site.noticeKinds('shop'), ['full'])
     assert.equal(await upload('blog', 100_000), '')
 
