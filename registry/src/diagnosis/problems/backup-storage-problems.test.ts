@@ -101,6 +101,13 @@ describe('earlier backups on the host that runs the data', () => {
     assert.deepEqual(alerts(), [])
   })
 
+  it('are called missing from a copy that reaches back further, as after a reversed handover', () => {
+    const { tell, row } = shop()
+    tell('host2', upload, historyOn('host2', { oldestAt: now - 40 * minute }))
+    tell('host3', { ...verification, oldestAt: now - 31 * day })
+    assertMentions(row().Text, 'reaches back to 2026-11-30 00:00:00 UTC, but lacks them')
+  })
+
   it('become a problem after four hours', () => {
     const { tell, alerts, problems } = shop()
     tell('host2', { ...upload, since: now - 239 * minute }, historyOn('host2'))

@@ -51,7 +51,9 @@ export function exposureText(service: ProjectService, exposed: readonly HostBack
     service.backups.filter((report) => exposed.some((history) => isSameData(history, report))),
   )
   const earlier = Number.isFinite(oldestAt) ? phrase`, which reach back to ${time(oldestAt)},` : ''
-  const copy = safeAt === undefined ? 'lacks them' : phrase`reaches back to ${time(safeAt)}`
+  // After a reversed handover, the copy has a gap, which the two times do not show.
+  const gap = safeAt !== undefined && Number.isFinite(oldestAt) && safeAt < oldestAt ? ', but lacks them' : ''
+  const copy = safeAt === undefined ? 'lacks them' : phrase`reaches back to ${time(safeAt)}${gap}`
   return phrase`Earlier backups${earlier} are still on ${target}, which runs the data. The copy on another host ${copy}`
 }
 
