@@ -62,7 +62,7 @@ function healthOf(service: ProjectService, reports: readonly HostBackup[], state
   }
   const ahead = uploads.find((each) => hasFutureDate(each, now))
   if (ahead !== undefined) return warning(`reported with a future date; check the clock of ${ahead.host}`)
-  if (newestBackupTime(uploads) === 0) return warning('waiting for the first backup')
+  if (newestBackupTime(uploads) === 0) return warning(waitingText(oldestSafeTime(service, reports), now))
   const omitted = service.containers.find(({ host }) => !uploads.some(({ dataHost }) => ['', host].includes(dataHost)))
   if (omitted !== undefined) return warning(`no backup of the data on ${omitted.host}`)
   if (!service.ownership?.isStarting && areOnlyLocal(uploads, service.containers))
@@ -75,6 +75,12 @@ function healthOf(service: ProjectService, reports: readonly HostBackup[], state
   if (away.length > 0) return warning(`unreachable on ${targetsOf(away)}`)
   return { Status: 'passing', Text: `stored on ${targetsOf(made)}${reachText(service, reports, now)}` }
 }
+
+/** After a move, a restore or a change of the receiver, the sender knows no backup yet. */
+const waitingText = (oldestAt: Millis | undefined, now: Millis): string =>
+  oldestAt === undefined
+    ? 'waiting for the first backup'
+    : `waiting for a new backup; the earlier backups reach back ${ageText(now - oldestAt)}`
 
 /** Continues the text of a current backup. */
 function reachText(service: ProjectService, reports: readonly HostBackup[], now: Millis): string {

@@ -59,6 +59,13 @@ describe('the reach of backups', () => {
     assertMentions(await reader.read('projects/my_shop'), 'The oldest backup was')
   })
 
+  it('is shown while the first backup after a move is pending', () => {
+    const { tell, row } = shop()
+    tell('host2', { ...upload, at: 0 })
+    tell('host3', { ...verification, oldestAt: now - 31 * day })
+    assert.equal(row().Text, 'waiting for a new backup; the earlier backups reach back 31 days')
+  })
+
   it('is left out for a receiver that does not report it', () => {
     const { tell, row } = shop()
     const { oldestAt: _, ...released } = verification
