@@ -2,36 +2,10 @@
 import { readdirSync, readlinkSync } from 'node:fs'
 import { basename } from 'node:path'
 import { readableText } from '../../config/readable-text.ts'
-import { formatIp } from '../../lib/ip.ts'
-import type { Address } from '../../model.ts'
-
-export interface ListeningSocket extends Address {
-  protocol: 'tcp' | 'udp'
-  inode: string
-}
-
-/** The kernel's socket states: `0A` listens, `07` is a datagram socket that is bound and not connected. */
-const listeningStates = { tcp: '0A', udp: '07' } as const
+import { type ListeningSocket, listeningSocketsIn, socketTables } from '../../formats/socket-table.ts'
 
 export function listeningSockets(read: (path: string) => string = readableText): ListeningSocket[] {
-  return (['tcp', 'udp'] as const).flatMap((protocol) =>
-    ['', '6'].flatMap((family) =>
-      read(`/proc/net/${protocol}${family}`)
-        .split('\n')
-        .slice(1)
-        .map((line) => line.trim().split(/\s+/))
-        .filter(([, , , state]) => state === listeningStates[protocol])
-        .map(([, local = '', , , , , , , , inode = '']) => ({ protocol, inode, ...addressOf(local) })),
-    ),
-  )
-}
-
-/** `0100007F:1F90`: words of four bytes, each with its last byte first. */
-function addressOf(text: string): Address {
-  const [digits = '', port = ''] = text.split(':')
-  const words = digits.match(/.{8}/g) ?? []
-  const octets = words.flatMap((word) => (word.match(/../g) ?? []).reverse().map((byte) => Number.parseInt(byte, 16)))
-  return { host: formatIp(octets), port: Number.parseInt(port, 16) }
+  return socketTables.flatMap(({ path, protocol }) => listeningSocketsIn(read(path), protocol))
 }
 
 export interface SocketOwner {

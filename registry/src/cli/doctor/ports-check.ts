@@ -2,12 +2,13 @@
 
 import type { AgentConfig } from '../../config/agent-config.ts'
 import { configure } from '../../config/configure.ts'
+import type { ListeningSocket } from '../../formats/socket-table.ts'
 import { addressText } from '../../io/address.ts'
 import type { Address } from '../../model.ts'
 import { isOwnAddress } from './agent-location.ts'
 import { configSource } from './expected-config.ts'
 import { type DoctorCheck, type Finding, ok } from './finding.ts'
-import { type ListeningSocket, listeningSockets, ownerOf, type SocketOwner } from './listening-sockets.ts'
+import { listeningSockets, ownerOf, type SocketOwner } from './listening-sockets.ts'
 import { localAgents, systemIn } from './local-agents.ts'
 
 interface WantedPort extends Address {
