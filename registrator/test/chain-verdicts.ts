@@ -9,7 +9,7 @@ export type Packet = Record<'-s' | '-d' | '-i' | '-o' | '-p' | '--dport' | '--ct
   '--rcheck': boolean
   /** Whether the packet opens a TCP connection. */
   '--tcp-flags': boolean
-} & Record<'--sport' | '--ctorigdst' | '--ctorigdstport', string>
+} & Record<'--sport' | '--ctorigdst' | '--ctorigdstport' | '--ctreplsrc' | '--ctproto' | '--dst-type', string>
 
 export function chainsOf(commands: readonly Command[]): Map<string, string[]> {
   const lines = commands.find(({ program }) => program === 'iptables-restore')?.input ?? []
@@ -60,5 +60,10 @@ export function packet(from: string, to: string, more: Partial<Packet> = {}): Pa
     '--tcp-flags': true,
   }
   const original = { '--sport': '40000', '--ctorigdst': destination, '--ctorigdstport': more['--dport'] ?? '80' }
-  return { ...original, '-i': input, '-s': source, '-o': output, '-d': destination, ...usual, ...more }
+  const connection = {
+    '--ctreplsrc': destination,
+    '--ctproto': more['-p'] === 'udp' ? '17' : '6',
+    '--dst-type': 'UNICAST',
+  }
+  return { ...original, ...connection, '-i': input, '-s': source, '-o': output, '-d': destination, ...usual, ...more }
 }

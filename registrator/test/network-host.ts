@@ -11,6 +11,7 @@ import { initialState, plan } from '../src/network/host-plan.ts'
 import { type KernelState, type Route, readTunnel, type Tunnel } from '../src/network/kernel-state.ts'
 import { ContainerNames } from '../src/network/names/container-names.ts'
 import type { OutageStage } from '../src/network/outages/outage.ts'
+import { noSockets } from '../src/network/ports/port-plan.ts'
 import { parseSubnet, type Subnet, subnetText } from '../src/subnet.ts'
 
 export const subnet = (text: string): Subnet => parseSubnet(text) ?? assert.fail(text)
@@ -118,6 +119,7 @@ export function host(containers: InspectedContainer[], files: Record<string, str
     dead: new Set<string>(),
     suspected: new Set<string>(),
     stages: new Map<string, OutageStage>(),
+    sockets: noSockets,
     pause: (_time: number) => new Promise<void>(() => {}),
     askPeer: async (
       _address: string,
@@ -153,13 +155,22 @@ export function host(containers: InspectedContainer[], files: Record<string, str
     const input = { ...(await observer.observe()), listener: { address: '172.17.0.1', port: 8656, servesAll: true } }
     const found = { ...emptyKernel, ...kernel, tunnel: emptyKernel.tunnel }
     const next = plan(
-      { ...settings, maySpan, stages: world.stages, own: entry(number), others, kernel: found, containers: input },
+      {
+        ...settings,
+        maySpan,
+        stages: world.stages,
+        sockets: world.sockets,
+        own: entry(number),
+        others,
+        kernel: found,
+        containers: input,
+      },
       state,
     )
     if (next.slotsToSave) files['/slots'] = JSON.stringify(next.slotsToSave)
     state = next.state
     names.serve({ ...planned(), owners: input.owners, revision: input.revision })
-    return { ...planned(), commands: next.commands }
+    return { ...planned(), commands: next.commands, ports: state.ports }
   }
   /** Replaces the containers, with Docker's event for each container that starts or stops. */
   function run(...next: InspectedContainer[]): void {

@@ -42,6 +42,7 @@ function projectsWith(...services: string[]): ContainerInput {
     docker: {
       containers,
       bridges: ['br-blog'],
+      portOwners: [],
       members: [],
       bypassing: [],
       occupied: [],

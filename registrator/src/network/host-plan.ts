@@ -14,9 +14,11 @@ import { endpointOf, type HostEntry } from './host-entries.ts'
 import type { KernelState, Routing, Tunnel } from './kernel-state.ts'
 import { type Command, type DesiredNetwork, networkPlan } from './network-plan.ts'
 import type { OutageStages } from './outages/outage.ts'
+import { type HostSockets, noSockets, type PortPlan, planPorts } from './ports/port-plan.ts'
+import { portFlowPlan, portRules } from './ports/port-rules.ts'
 import { gatewayOf, subnetOf } from './spanning/spanning-plan.ts'
 
-export interface Observation extends Omit<DesiredNetwork, 'moved' | 'guarded' | 'containers'> {
+export interface Observation extends Omit<DesiredNetwork, 'moved' | 'guarded' | 'containers' | 'ports'> {
   /** Whether this host may join networks that span hosts. */
   maySpan?: boolean | undefined
   /** The hosts that are unavailable, or have just returned. */
@@ -24,6 +26,7 @@ export interface Observation extends Omit<DesiredNetwork, 'moved' | 'guarded' | 
   kernel: KernelState & { tunnel: Tunnel }
   /** Undefined: the plan removes the rules that follow containers, and keeps their state. */
   containers?: ContainerInput | undefined
+  sockets?: HostSockets | undefined
 }
 
 interface HostState {
@@ -32,6 +35,7 @@ interface HostState {
   guests: readonly string[]
   /** Includes the Meta to announce and the names to serve. */
   containers: ContainerPlan | undefined
+  ports?: PortPlan | undefined
 }
 
 export interface HostPlan {
@@ -69,8 +73,17 @@ export function plan({ own, kernel, containers: input, ...observed }: Observatio
   }
   const containers = input && planContainers(input, surroundings, before)
   const guarded = rangesToGuard(kernel, [own, ...others], [...(containers?.blocks.values() ?? [])])
-  const commands = networkPlan({ ...observed, own, moved, guarded, containers }, kernel)
-  const state = { addresses, guests, containers: containers ?? before }
+  const ports =
+    containers?.spanning &&
+    planPorts({
+      ...surroundings,
+      localOwners: input?.docker.portOwners ?? [],
+      bridges: containers.spanning.networks.map(({ bridge }) => bridge),
+      sockets: observed.sockets ?? noSockets,
+    })
+  const desired = { ...observed, own, moved, guarded, containers }
+  const commands = networkPlan({ ...desired, ports: ports && portRules(ports, own.subnet, kernel.routes) }, kernel)
+  const state = { addresses, guests, containers: containers ?? before, ports }
   if (input === undefined || containers === undefined) return { commands, guarded, state }
   // The kernel knows the translations of an earlier process, and the previous plan those that a firewall reload has removed.
   const deletions = staleConnectionPlan([...kernel.rules.nat, ...natRulesOf(before)], natRulesOf(containers))
@@ -85,6 +98,7 @@ export function plan({ own, kernel, containers: input, ...observed }: Observatio
       containers.spanning?.networks ?? [],
     ),
     ...detourFlowPlan(before?.spanning?.networks ?? [], containers.spanning?.networks ?? []),
+    ...(ports ? portFlowPlan(kernel.rules, ports) : []),
   )
   // Right after the rules, because a stale entry delivers to the wrong container.
   commands.splice(commands.findIndex(({ program }) => program === 'iptables-restore') + 1, 0, ...deletions)

@@ -20,6 +20,7 @@ import { mayBeRelayed, relayedMtu } from './paths/relay.ts'
 import { staleRelayPlan } from './paths/relay-rules.ts'
 import { trialTableRemoval } from './paths/trial-filter.ts'
 import { handshakeLifetime } from './peer-reachability.ts'
+import type { PortRules } from './ports/port-rules.ts'
 import { proxyArpPlan } from './spanning/proxy-arp.ts'
 import { gatewayOf, unusedAddresses } from './spanning/spanning-plan.ts'
 
@@ -59,6 +60,8 @@ export interface DesiredNetwork {
   containers?:
     | (Pick<ContainerPlan, 'rules' | 'blocks' | 'ingresses'> & Partial<Pick<ContainerPlan, 'spanning' | 'outages'>>)
     | undefined
+  /** The rules for the ports that follow their service. */
+  ports?: PortRules | undefined
   /** Hosts that gave another address since the last plan. */
   moved: ReadonlySet<string>
   /** The current time in seconds since 1970. */

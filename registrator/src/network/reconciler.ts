@@ -1,6 +1,7 @@
 /** Configures this host for a given set of hosts: observes the kernel and Docker, calls `plan`, and applies the result. */
 import { isDeepStrictEqual } from 'node:util'
 import { withoutRouted } from 'registry/spanning-networks'
+import { type PortOwner, readPortOwners } from '../following-ports.ts'
 import type { Subnet } from '../subnet.ts'
 import type { ContainerObservation } from './containers/container-observer.ts'
 import type { ContainerInput } from './containers/container-plan.ts'
@@ -15,6 +16,8 @@ import { type KernelState, settingsOf, tunnel } from './kernel-state.ts'
 import { holdFileOf, holdLines } from './names/boot-hold.ts'
 import { type Command, guardPlan } from './network-plan.ts'
 import { wakeUpPlan } from './outages/waiting-sockets.ts'
+import { readHostSockets } from './ports/host-sockets.ts'
+import { noSockets } from './ports/port-plan.ts'
 import { isBridgeReady } from './spanning/spanning-plan.ts'
 
 /** The kernel's state, valid until this process changes the kernel. */
@@ -54,6 +57,10 @@ export class Reconciler {
   /** The rejections for which the waiting sockets have been woken. */
   #wokenFor = ''
   #meta: HostEntry['meta']
+  /** The containers of all hosts whose ports follow their service, as of the last plan. */
+  #portOwners: PortOwner[] = []
+  /** The sockets at those ports, as of the last plan. */
+  #sockets = noSockets
 
   constructor(context: NetworkContext) {
     this.#context = context
@@ -80,6 +87,7 @@ export class Reconciler {
       ...(this.#applied === undefined
         ? []
         : [...(containers?.lease.warnings ?? []), ...(this.#state.containers?.warnings ?? [])]),
+      ...(this.#state.ports?.warnings ?? []),
     ]
   }
 
@@ -92,6 +100,7 @@ export class Reconciler {
     const { docker, tools, containers } = this.#context
     if (snapshot.revision !== this.#revision || containers?.observer.isCurrent === false) return undefined
     if (!isDeepStrictEqual(await docker.guests(), this.#state.guests)) return undefined
+    if (!isDeepStrictEqual(await readHostSockets(tools, this.#portOwners), this.#sockets)) return undefined
     const kernel = await tools.recentState()
     return isDeepStrictEqual(settingsOf(kernel), settingsOf(snapshot.kernel)) ? kernel : undefined
   }
@@ -128,7 +137,12 @@ export class Reconciler {
       const observed = await this.#observe({ ...rest, own, kernel })
       try {
         const input = await this.#observeContainers()
-        await this.#applyWithContainers({ ...observed, containers: input })
+        this.#portOwners = [
+          ...(input?.docker.portOwners ?? []),
+          ...rest.others.flatMap(({ meta }) => readPortOwners(meta)),
+        ]
+        this.#sockets = await readHostSockets(tools, this.#portOwners)
+        await this.#applyWithContainers({ ...observed, containers: input, sockets: this.#sockets })
         this.#meta = this.#state.containers?.meta
         this.#applied = input
         this.#containerError = undefined

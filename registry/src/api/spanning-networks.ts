@@ -72,6 +72,8 @@ export interface HostNetworks {
   ranges: readonly string[]
   /** The Compose projects with deployed containers on the host. */
   projects: readonly string[]
+  /** Whether the host's release knows the label `rollcall.publish`. */
+  forwardsPorts?: true
   parts: readonly NetworkPart[]
   /** The parts of other hosts to which the host has routes, as `routeKey` returns them. */
   routed: readonly string[]
@@ -87,9 +89,9 @@ export const claimKey = ({ container, generation, target, addresses }: AddressCl
 export const routeKey = ({ id, slice }: Pick<NetworkPart, 'id' | 'slice'>): string => `${id}@${slice}`
 
 export function networksMeta(networks: HostNetworks): Meta {
-  const { mtu, nameservers, ranges, projects, parts, routed, forwarded } = networks
+  const { mtu, nameservers, ranges, projects, forwardsPorts, parts, routed, forwarded } = networks
   const lines = [
-    [mtu, nameservers, ranges, projects].join(' '),
+    [mtu, nameservers, ranges, projects, ...(forwardsPorts ? ['ports'] : [])].join(' '),
     ...parts.map(({ id, localId, name, slice }) => [id, localId, name, slice].join(' ')),
   ]
   const claims = networks.claims.map(({ network, container, generation, target, addresses }) =>
@@ -110,7 +112,9 @@ export function readNetworks(meta: Meta | null | undefined): HostNetworks | unde
   const [header = '', ...lines] = textInMeta('networks', meta).split(';')
   const [mtu, ...lists] = header.split(' ')
   if (!(Number(mtu) > 0)) return undefined
-  const [nameservers = [], ranges = [], projects = []] = lists.map((list) => list.split(',').filter(Boolean))
+  const [nameservers = [], ranges = [], projects = [], features = []] = lists.map((list) =>
+    list.split(',').filter(Boolean),
+  )
   const parts = lines.flatMap((line) => {
     const [, id, localId = '', name = '', slice = ''] = /^(\w{12}) (\w{12}) (\S+) ([\d.]+\/\d+)( |$)/.exec(line) ?? []
     return id === undefined ? [] : { id, localId, name, slice }
@@ -122,7 +126,8 @@ export function readNetworks(meta: Meta | null | undefined): HostNetworks | unde
     return isValid ? { network, container, generation: Number(generation), target, addresses } : []
   })
   const [routed, forwarded] = [linesOf('routed'), linesOf('forwarded')]
-  return { mtu: Number(mtu), nameservers, ranges, projects, parts, routed, claims, forwarded }
+  const networks = { mtu: Number(mtu), nameservers, ranges, projects, parts, routed, claims, forwarded }
+  return features.includes('ports') ? { ...networks, forwardsPorts: true } : networks
 }
 
 /** Adds as many endpoints to the Meta as fit. */

@@ -2,6 +2,7 @@
 import type { Millis } from 'registry/model'
 import type { HostTools } from '../host-tools.ts'
 import { type ResolverSettings, readResolverSettings } from '../names/resolver-settings.ts'
+import { type LocalPortOwner, localPortOwners } from '../ports/local-owners.ts'
 import { type SpanningFacts, spanningFacts } from '../spanning/local-parts.ts'
 import type { DockerContainers, DockerState } from './docker-containers.ts'
 import {
@@ -36,6 +37,7 @@ interface DockerFacts extends Pick<DockerState, 'occupied' | 'usesNftables'> {
   /** The bridges of the projects' own networks. */
   bridges: string[]
   spanning: SpanningFacts
+  portOwners: LocalPortOwner[]
 }
 
 export interface ContainerObservation extends Pick<ObserverOptions, 'projects'>, Pick<DockerState, 'owners'> {
@@ -132,6 +134,7 @@ export class ContainerObserver {
       bypassing: bypassingContainers(containers, networks),
       bridges: projectBridges(projects, networks),
       spanning: spanningFacts(containers, networks, resolver),
+      portOwners: localPortOwners(containers, networks),
       ...{ occupied, usesNftables },
     }
     this.#hasMemberWithDefaultDns = hasMemberWithDefaultDns(containers)

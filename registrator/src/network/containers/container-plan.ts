@@ -4,6 +4,7 @@ import { nameFaultTexts } from 'registry/project-words'
 import { type ProjectContainer, projectMeta, publishedName, readProjects } from 'registry/projects'
 import { withReplicas } from 'registry/replicas'
 import { networksMeta, withEndpoints } from 'registry/spanning-networks'
+import { withPortOwners } from '../../following-ports.ts'
 import { addressIn, type Subnet } from '../../subnet.ts'
 import { type ContainerRules, mergedRules } from '../firewall/chain.ts'
 import { forwardRules } from '../firewall/forward-rules.ts'
@@ -96,7 +97,8 @@ export function planContainers(
     0,
     2,
   )
-  const networks = spanning && mtu ? networksMeta({ ...spanning.announced, mtu, nameservers }) : {}
+  const announced = spanning && mtu && networksMeta({ ...spanning.announced, mtu, nameservers, forwardsPorts: true })
+  const networks = announced ? withPortOwners(announced, docker.portOwners) : {}
   const endpoints = spanning?.containers.flatMap((each) => each.endpoints) ?? []
   const reserved = Object.fromEntries(Array.from({ length: reservedPairs }, (_, at) => [`reserved-${at}`, '']))
   const { meta, leftOut } = projectMeta(projects, runningFirst, { ...networks, ...reserved })

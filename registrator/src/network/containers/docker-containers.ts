@@ -116,10 +116,11 @@ export class DockerContainers {
     const { Running, Status, StartedAt, Health } = inspected.State
     const State = { Running, Status, startedAt: Date.parse(StartedAt) || 0, health: Health?.Status }
     const Mounts = (inspected.Mounts ?? []).map(({ Type, Source, RW }) => ({ Type, Source, RW }))
-    const { Dns = null, DnsOptions = null, DnsSearch = null } = HostConfig
+    const { Dns = null, DnsOptions = null, DnsSearch = null, PortBindings = null } = HostConfig
     // Keeps only these fields: the rest has the environment, with its secrets.
     const Labels = Config.Labels ?? null
-    return { Id, Name, State, Mounts, Config: { Labels }, HostConfig: { Dns, DnsOptions, DnsSearch }, NetworkSettings }
+    const settings = { Dns, DnsOptions, DnsSearch, PortBindings }
+    return { Id, Name, State, Mounts, Config: { Labels }, HostConfig: settings, NetworkSettings }
   }
 }
 

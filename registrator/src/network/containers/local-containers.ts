@@ -35,7 +35,12 @@ export interface InspectedContainer {
   State: { Running: boolean; Status?: string; startedAt?: number; health?: string | undefined }
   Mounts?: { Type: string; Source: string; RW: boolean }[]
   Config: { Labels?: Record<string, string> | null }
-  HostConfig: { Dns?: string[] | null; DnsOptions?: string[] | null; DnsSearch?: string[] | null }
+  HostConfig: {
+    Dns?: string[] | null
+    DnsOptions?: string[] | null
+    DnsSearch?: string[] | null
+    PortBindings?: Record<string, { HostIp?: string; HostPort?: string }[] | null> | null
+  }
   NetworkSettings?: { Networks?: Record<string, InspectedAttachment | null> | null } | null
 }
 
@@ -184,6 +189,10 @@ export function identityOf({ Name, Id }: InspectedContainer): { name: string; id
 /** False for a successor that is not ready, and for a predecessor that is finishing its requests. */
 export const takesTraffic = ({ Name }: InspectedContainer): boolean => (splitPhase(Name).phase ?? 'ready') === 'ready'
 
+/** The container runs, and has passed its health check if it has a check. */
+export const isReady = ({ State }: InspectedContainer): boolean =>
+  State.Running && (State.Status ?? 'running') === 'running' && (State.health ?? 'healthy') === 'healthy'
+
 /** The container's networks in Docker's order, which decides the default route and the answer for a name in several networks. */
 export function attachedNetworks(
   { NetworkSettings }: InspectedContainer,
@@ -208,7 +217,7 @@ function defaultRouteOf(attached: readonly Attached[]): Attached | undefined {
   return attached.find(({ network, IPAddress }) => IPAddress && !network.Internal && network.Driver !== 'overlay')
 }
 
-function attachmentsOf(attached: readonly Attached[], project?: string): NetworkAttachment[] {
+export function attachmentsOf(attached: readonly Attached[], project?: string): NetworkAttachment[] {
   return attached.flatMap((each) => {
     const { network, IPAddress: address = '' } = each
     const bridge = bridgeOf(network)

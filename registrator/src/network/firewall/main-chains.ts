@@ -16,7 +16,7 @@ export const isOwnChain = (name = ''): boolean =>
 
 /** A chain comes after the chains that it jumps to. */
 export function desiredChains(desired: DesiredNetwork, kernel: KernelState): Chain[] {
-  const { dns, guests, needsMasquerade, containers, guarded, others, downHosts } = desired
+  const { dns, guests, needsMasquerade, containers, ports, guarded, others, downHosts } = desired
   const { subnet } = desired.own
   const hostRules = tunnelRules(desired, kernel)
   const { rules } = containers ?? {}
@@ -25,6 +25,7 @@ export function desiredChains(desired: DesiredNetwork, kernel: KernelState): Cha
   const down = rules === undefined ? [] : others.filter(({ host }) => downHosts.has(host))
   return [
     ...(rules?.chains ?? []),
+    ...(ports?.chains ?? []),
     ...hostRules.chains,
     ...(hostRules.input.length === 0 ? [] : [{ ...subchain('filter', 'INPUT', hostRules.input), from: ['INPUT'] }]),
     { ...guard, rules: [...hostRules.guard, ...guard.rules], from: ['OUTPUT'] },
@@ -36,6 +37,8 @@ export function desiredChains(desired: DesiredNetwork, kernel: KernelState): Cha
       rules: [
         jump(guard),
         ...(containers?.outages?.rejections ?? []),
+        // These clients come from outside, for which the next rules close the tunnel.
+        ...(ports?.forward ?? []),
         ...hostRules.forward,
         // Open connections survive a short outage. `outage-rules.ts` decides when they end.
         ...down
@@ -58,6 +61,7 @@ export function desiredChains(desired: DesiredNetwork, kernel: KernelState): Cha
       name: sourceChain,
       from: ['POSTROUTING'],
       rules: [
+        ...(ports?.source ?? []),
         ...hostRules.source,
         ...(rules?.source ?? []),
         // Containers see each other's own addresses.
@@ -75,6 +79,8 @@ export function desiredChains(desired: DesiredNetwork, kernel: KernelState): Cha
         ...(dns === undefined ? [] : ['udp', 'tcp']).map(
           (protocol) => `-i ${bridge} -p ${protocol} -m ${protocol} --dport 53 -j DNAT --to-destination ${dns}`,
         ),
+        // Port 53 can follow a service, but the DNS queries of containers and devices stay with Rollcall.
+        ...(ports?.destination ?? []),
       ],
     },
   ]

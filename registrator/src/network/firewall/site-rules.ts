@@ -12,7 +12,7 @@ import type { SpanningNetwork, SpanningPlan } from '../spanning/spanning-plan.ts
 import { type ContainerRules, jump, rejection, subchain } from './chain.ts'
 
 /** Matches the address .0 of each host's subnet. */
-const proxyAddresses = '10.210.0.0/255.254.0.255'
+export const proxyAddresses = '10.210.0.0/255.254.0.255'
 
 /** Where a Traefik's packets arrive. */
 export type ProxySource = { range: string; device: string }

@@ -22,6 +22,7 @@ import {
   bridgeNameOf,
   type InspectedContainer,
   identityOf,
+  isReady,
   type ListedNetwork,
   takesTraffic,
 } from '../containers/local-containers.ts'
@@ -128,13 +129,13 @@ export function spanningFacts(
 }
 
 function replicaOf(container: InspectedContainer, service: string): Replica {
-  const { State, Config, Mounts = [] } = container
+  const { Config, Mounts = [] } = container
   const hasData = Mounts.some(
     ({ Type, Source, RW }) => Type === 'volume' || (Type === 'bind' && RW && !isNeverData(Source)),
   )
   return {
     ...{ id: identityOf(container).id, service },
-    isReady: State.Running && (State.Status ?? 'running') === 'running' && (State.health ?? 'healthy') === 'healthy',
+    isReady: isReady(container),
     isInterchangeable: !hasData && typedTruth(Config.Labels?.[interchangeableLabel] ?? 'true').value === true,
   }
 }
