@@ -137,7 +137,10 @@ export class ComposeUp {
         RestartPolicy: { Name: restart },
         NetworkMode: project.services[service]?.network_mode?.match(/^container:.*/)?.[0] ?? 'none',
         PortBindings: Object.fromEntries(
-          ports.map(({ target, published, host_ip }) => [`${target}/tcp`, [{ HostIp: host_ip, HostPort: published }]]),
+          ports.map(({ target, published, host_ip, protocol = 'tcp' }) => [
+            `${target}/${protocol}`,
+            [{ HostIp: host_ip, HostPort: published }],
+          ]),
         ),
         Mounts: mounts.map(({ type, source, target, bind, read_only = false }) => ({
           ...(bind?.create_host_path && { BindOptions: { CreateMountpoint: true } }),

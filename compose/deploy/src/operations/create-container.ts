@@ -4,6 +4,7 @@ import { createWithNetworks, injectFiles } from '../engine/container-creation.ts
 import type { ContainerOnHost, Host } from '../engine/hosts.ts'
 import type { ContainerRequest, CreatedContainer } from '../model/docker-shapes.ts'
 import { serviceRecordIn } from '../model/observed-record.ts'
+import { bindFollowingPorts } from '../model/placement/following-ports.ts'
 import type { ContainerSpecification } from '../model/revision.ts'
 import { identityOfSpecification } from '../model/revision.ts'
 import type { Predecessor } from '../resources/networks/inheritance.ts'
@@ -25,6 +26,7 @@ export function createOn(
   container: NewContainer,
 ): Promise<CreatedContainer> {
   const { request } = container
+  bindFollowingPorts(request)
   return queues.run(host, async () => {
     await deployment.failover.beforeCreation(host, request)
     await networks.prepareContainer(host, container)

@@ -9,7 +9,7 @@ import { messageOf, PluginError, Refusal } from '../../model/errors.ts'
 import { union } from '../../model/lists.ts'
 import { type MoveRecord, moveCommand, unfinishedMove } from '../../model/moves/move-record.ts'
 import { beginMove, type Outcome } from '../../model/moves/steps.ts'
-import { fixedPortsOf } from '../../model/placement/ports.ts'
+import { hostBoundPortsOf } from '../../model/placement/ports.ts'
 import { listOf } from '../../model/placement/wording.ts'
 import { notesIn, obstacleToOverlap } from '../../model/service-notes.ts'
 import { planMove } from '../../operations/moves/move-plan.ts'
@@ -139,9 +139,9 @@ async function moveService(context: MoveContext, order: Order): Promise<void> {
   )
   const notes = [
     ...services.flatMap((name) =>
-      union(fixedPortsOf(model.project.services[name], name).map(({ port, protocol }) => `${port}/${protocol}`)).map(
-        (port) => `From now on, clients reach port ${port} of ${name} at the address of ${target.name}.`,
-      ),
+      union(
+        hostBoundPortsOf(model.project.services[name], name).map(({ port, protocol }) => `${port}/${protocol}`),
+      ).map((port) => `From now on, clients reach port ${port} of ${name} at the address of ${target.name}.`),
     ),
     ...union(...checks.map(({ pins }) => pins)).map((pin) =>
       hasData

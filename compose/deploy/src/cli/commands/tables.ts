@@ -9,6 +9,7 @@ import type { ContainerSummary } from '../../model/docker-shapes.ts'
 import { isJobTemplate } from '../../model/jobs/job-labels.ts'
 import { composeIdentity } from '../../model/labels.ts'
 import type { HostContainer } from '../../model/observed-record.ts'
+import { isFollowing } from '../../model/placement/following-ports.ts'
 import type { ServicePlacement } from '../../model/placement/placement-shapes.ts'
 import type { ServicePreview } from '../../model/service-changes.ts'
 import { describeChanges } from '../../model/service-changes.ts'
@@ -86,11 +87,12 @@ function urlsOf({ Ports, Labels }: ContainerSummary, host: string, hostAddress: 
   const sites = siteUrls(Labels)
   const ports = (Ports ?? []).flatMap(({ IP = '', PrivatePort, PublicPort, Type }) => {
     if (!PublicPort || (sites.length > 0 && PublicPort >= ephemeralPortMin)) return []
-    const address = ['', '0.0.0.0', '::'].includes(IP) ? hostAddress : IP
+    const isEverywhere = isFollowing(Labels, { port: PublicPort, protocol: Type })
+    const address = isEverywhere || ['', '0.0.0.0', '::'].includes(IP) ? hostAddress : IP
     const isTls = [PrivatePort, PublicPort].some((port) => port % 1000 === 443)
     const scheme = Type !== 'tcp' || nonHttpPorts.has(PrivatePort) ? Type : isTls ? 'https' : 'http'
     const port = `${scheme}:${PublicPort}`.replace(/^(http:80|https:443)$|^\w+/, '')
-    const note = /^(127\.|::1$)/.test(IP) ? ` (only on ${host})` : ''
+    const note = isEverywhere ? ' (on every host)' : /^(127\.|::1$)/.test(IP) ? ` (only on ${host})` : ''
     return [`${scheme}://${isIPv6(address) ? `[${address}]` : address}${port}${note}`]
   })
   return [...sites, ...ports]

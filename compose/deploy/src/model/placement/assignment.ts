@@ -233,6 +233,12 @@ export function obstacleOf(
     const clash = clashOf(portsOf(service), [...foreign, ...present.flatMap(portsOf)])
     if (clash) {
       const port = `port ${clash.port}/${clash.protocol}`
+      if (clash.isFollowing)
+        return {
+          reason: `${clash.container} publishes ${port} on every host`,
+          remedy: 'Publish another port.',
+          isOwn: false,
+        }
       const isOwn = clash.container === service && !foreign.includes(clash)
       const [reason, remedy] = isOwn
         ? [

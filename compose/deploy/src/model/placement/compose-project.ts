@@ -89,6 +89,7 @@ export interface ComposeNetwork {
   external?: boolean
   driver?: string
   driver_opts?: Record<string, string>
+  internal?: boolean
   enable_ipv4?: boolean
   enable_ipv6?: boolean
   ipam?: { driver?: string; config?: object[] }

@@ -3,7 +3,7 @@ import type { Obstacle } from './candidates.ts'
 import type { ComposeService } from './compose-project.ts'
 import type { Group } from './groups.ts'
 import type { Anchor, PlacementInput } from './placement-shapes.ts'
-import { fixedPortsOf } from './ports.ts'
+import { hostBoundPortsOf } from './ports.ts'
 import { networksOf } from './project-networks.ts'
 import { describeData } from './wording.ts'
 
@@ -24,7 +24,7 @@ export function anchorOf(input: PlacementInput, group: Group, name: string): Anc
     const service = input.project.services[name]
     const mount = group.mounts.find((each) => each.service === name)
     const system = service?.volumes?.find(({ source = '' }) => hostState.test(source))
-    const [port] = fixedPortsOf(service, name)
+    const [port] = hostBoundPortsOf(service, name)
     return [
       mount && `${name} has data in ${describeData(mount)}`,
       input.anonymousVolumes.includes(name) && `${name} has data in an anonymous volume`,

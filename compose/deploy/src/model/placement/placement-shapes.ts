@@ -9,14 +9,16 @@ export interface HostFacts {
   isDrained?: boolean
   /** Whether the host can join a network that spans hosts. */
   hasPrivateNetwork: boolean
+  /** Whether the host forwards the ports that follow their service. */
+  forwardsPorts?: boolean
   /** As in image manifests: `amd64`, `arm64`. */
   architecture?: string
   /** The labels of the engine, for `engine.labels.*`. */
   engineLabels: Record<string, string>
   /** The node's Meta, for `node.labels.*`. */
   nodeLabels: Record<string, string>
-  /** The ports that containers of other projects publish. */
-  usedPorts: { port: number; protocol: string; address: string; container: string }[]
+  /** The ports that containers of other projects publish. A port that follows its service is used on every host. */
+  usedPorts: { port: number; protocol: string; address: string; container: string; isFollowing?: true }[]
 }
 
 /** The host of each container of a service, by container number. Compose counts from 1. */

@@ -1,5 +1,6 @@
 /** Decides on which host each container of a project runs. Pure. */
 import { assignHosts } from './assignment.ts'
+import { followingPortConflicts, nonForwardingHostWarnings } from './following-ports.ts'
 import { groupsOf } from './groups.ts'
 import type { Placement, PlacementInput } from './placement-shapes.ts'
 import { networksOf } from './project-networks.ts'
@@ -22,7 +23,14 @@ export function placeProject(input: PlacementInput): Placement {
     best = advantage > 0 ? avoiding : tied
   }
   const { services, conflicts, moves } = best
-  return { services, conflicts, warnings: [...moves, ...warningsOf(input, best.groups, services)] }
+  const portConflicts = followingPortConflicts(input)
+  // A port that is taken on every host is also an obstacle to the assignment.
+  const isExplained = (name: string): boolean => portConflicts.some((conflict) => conflict.services.includes(name))
+  return {
+    services,
+    conflicts: [...portConflicts, ...conflicts.filter((conflict) => !conflict.services.every(isExplained))],
+    warnings: [...moves, ...warningsOf(input, best.groups, services), ...nonForwardingHostWarnings(input)],
+  }
 }
 
 /** Whether a new network would have to span a host that has no private network. */

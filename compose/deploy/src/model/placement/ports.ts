@@ -1,5 +1,6 @@
 /** Published ports that two containers cannot have on the same host. Pure. */
 import type { ComposeService } from './compose-project.ts'
+import { boundAddressOf, isFollowing } from './following-ports.ts'
 import type { HostFacts } from './placement-shapes.ts'
 
 export type PublishedPort = HostFacts['usedPorts'][number]
@@ -11,11 +12,15 @@ export function fixedPortsOf(service: ComposeService | undefined, container: str
     .map(({ published, protocol = 'tcp', host_ip = '' }) => ({
       port: Number(published),
       protocol,
-      address: host_ip,
+      address: boundAddressOf(service?.labels, { port: Number(published), protocol }, host_ip),
       container,
     }))
     .filter(({ port }) => port > 0)
 }
+
+/** The fixed ports that answer only on the host of their container. */
+export const hostBoundPortsOf = (service: ComposeService | undefined, container: string): PublishedPort[] =>
+  fixedPortsOf(service, container).filter((port) => !isFollowing(service?.labels, port))
 
 /** The first used port that prevents publishing one of the wanted ports. */
 export function clashOf(wanted: readonly PublishedPort[], used: readonly PublishedPort[]): PublishedPort | undefined {

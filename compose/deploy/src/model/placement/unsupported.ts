@@ -1,5 +1,6 @@
 /** The Compose keys that cannot work across hosts. Pure. */
 
+import { publishLabel } from 'registrator/following-ports'
 import { dataUnit } from 'registry/ownership'
 import { interchangeableLabel } from 'registry/replicas'
 import { typedTruth } from 'registry/typed-values'
@@ -9,6 +10,7 @@ import { settingsOf } from '../failover/project-settings.ts'
 import { meantScheduleLabel, scheduleFaults } from '../jobs/schedule-faults.ts'
 import type { ComposeProject } from './compose-project.ts'
 import { parseConstraint } from './constraints.ts'
+import { publishLabelFaults } from './following-ports.ts'
 
 /** Each message names the key and the alternative. */
 export function unsupportedKeys(project: ComposeProject): string[] {
@@ -16,7 +18,8 @@ export function unsupportedKeys(project: ComposeProject): string[] {
   const reject = (key: string, alternative: string) => messages.add(`${key} is not supported. ${alternative}`)
   const requireServiceLabels = (key: string, labels: Record<string, string> = {}): void => {
     for (const label of Object.keys(labels).filter(
-      (each) => meantBackupLabel(each) ?? meantFailoverLabel(each) ?? meantScheduleLabel(each),
+      (each) =>
+        each === publishLabel || (meantBackupLabel(each) ?? meantFailoverLabel(each) ?? meantScheduleLabel(each)),
     ))
       reject(`${key}.${label}`, 'Move the label to the labels of the service.')
   }
@@ -36,7 +39,7 @@ export function unsupportedKeys(project: ComposeProject): string[] {
     }
     for (const faultsIn of [backupLabelFaults, failoverLabelFaults])
       for (const fault of faultsIn(`services.${name}.labels`, service.labels ?? {})) messages.add(fault)
-    for (const fault of scheduleFaults(project, name)) messages.add(fault)
+    for (const fault of [...scheduleFaults(project, name), ...publishLabelFaults(project, name)]) messages.add(fault)
     requireServiceLabels(`services.${name}.deploy.labels`, service.deploy?.labels)
     if (service.deploy?.labels?.['rollcall.host'] !== undefined)
       reject(`services.${name}.deploy.labels.rollcall.host`, `Move the label to services.${name}.labels.`)

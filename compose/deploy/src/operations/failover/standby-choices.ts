@@ -1,4 +1,5 @@
 /** Divides a project into units, and asks which hosts could stand by for them. Changes nothing. */
+import { portText, publishLabel } from 'registrator/following-ports'
 import { dataUnit } from 'registry/ownership'
 import type { Host } from '../../engine/hosts.ts'
 import { backupPolicyOf, intervalText } from '../../model/backups/backup-policy.ts'
@@ -10,8 +11,9 @@ import { chooseStandbys, type StandbyChoice, type StandbyQuestion } from '../../
 import { dataMembersOf, serviceSettingsOf } from '../../model/failover/unit-members.ts'
 import { excessiveLoss, hasDataIn, hasSharedDataIn, obstacleText } from '../../model/failover/unit-obstacles.ts'
 import { union } from '../../model/lists.ts'
+import { followingPortsOf } from '../../model/placement/following-ports.ts'
 import type { PlacementInput, ServicePlacement } from '../../model/placement/placement-shapes.ts'
-import { fixedPortsOf } from '../../model/placement/ports.ts'
+import { hostBoundPortsOf } from '../../model/placement/ports.ts'
 import { listOf } from '../../model/placement/wording.ts'
 import type { RecoveryHosts } from '../../resources/backups/recovery-hosts.ts'
 import type { Resources } from '../../resources/resources.ts'
@@ -174,12 +176,12 @@ export const outdatedContainers = (state: ProjectState, model: ProjectModel): Pr
 export function failoverWarnings(state: ProjectState, model: ProjectModel, choices: readonly UnitChoice[]): string[] {
   const recreated = union(outdatedContainers(state, model).map(({ container }) => serviceOf(container)))
   const ports = choices
-    .flatMap(({ members = [] }) => members.flatMap((name) => fixedPortsOf(model.project.services[name], name)))
+    .flatMap(({ members = [] }) => members.flatMap((name) => hostBoundPortsOf(model.project.services[name], name)))
     .filter(({ address }) => !/^(127\.|::1$)/.test(address))
-  const warnings = [...Map.groupBy(ports, ({ container }) => container)].map(
-    ([service, own]) =>
-      `${service} publishes port ${listOf(own.map(({ port }) => `${port}`))} of its host, and no address follows a takeover. Put ${service} behind Traefik or a load balancer.`,
-  )
+  const warnings = [...Map.groupBy(ports, ({ container }) => container)].map(([service, own]) => {
+    const listed = union([...followingPortsOf(model.project.services[service]?.labels), ...own].map(portText))
+    return `${service} publishes port ${listOf(own.map(({ port }) => `${port}`))} of its host, and no address follows a takeover. Serve a website through Traefik instead. For another protocol, give ${service} the label ${publishLabel}: "${listed.join(', ')}", whose ports answer on every host.`
+  })
   if (recreated.length > 0)
     warnings.push(`"up" recreates ${listOf(recreated)} once, because failover through ${settingsKey} begins or ends.`)
   if (choices.some(({ awaitsHosts }) => awaitsHosts))

@@ -15,7 +15,7 @@ import { countGlobalServices, predictContainerNumbers } from '../../model/placem
 import { replicaCountOf } from '../../model/placement/groups.ts'
 import { placeProject } from '../../model/placement/placement.ts'
 import type { HostFacts, Placement, PlacementInput, ReplicaHosts } from '../../model/placement/placement-shapes.ts'
-import { clashOf, fixedPortsOf } from '../../model/placement/ports.ts'
+import { clashOf, fixedPortsOf, type PublishedPort } from '../../model/placement/ports.ts'
 import { type DataItem, dataOf } from '../../model/placement/project-data.ts'
 import type { ProjectRecord, VolumeRecord } from '../../model/project-record.ts'
 import { sharedIn } from '../../model/shared-data.ts'
@@ -283,6 +283,11 @@ export class ProjectPlanner {
       markedHosts(registry, 'drained', 'stale'),
       this.#readRecords(),
     ])
+    const reserved = survey.portOwners
+      .filter(({ project }) => project === '' || project !== this.#state.name)
+      .flatMap(({ name: container, ports }) =>
+        ports.map((port): PublishedPort => ({ ...port, address: '', container, isFollowing: true })),
+      )
     const facts = hosts.all.map((host): HostFacts => {
       const engine = engines.find((each) => each.host === host)?.value
       const neighbours = this.#state.otherContainers.filter((each) => each.host === host)
@@ -291,20 +296,21 @@ export class ProjectPlanner {
         isReachable: engine !== undefined,
         isDrained: drained.has(host.name),
         hasPrivateNetwork: survey.privateNetworkHosts.includes(host.name),
+        forwardsPorts: survey.forwardingHosts.includes(host.name),
         ...(engine && { architecture: architectureOf(engine.Architecture) }),
         engineLabels: Object.fromEntries((engine?.Labels ?? []).map((label) => label.split(/=(.*)/s))),
         nodeLabels: nodes.find(({ Node }) => Node === host.name)?.Meta ?? {},
-        usedPorts: neighbours
-          .flatMap(({ value: { Names, Ports } }) =>
+        usedPorts: [
+          ...reserved,
+          ...neighbours.flatMap(({ value: { Names, Ports } }) =>
             (Ports ?? []).flatMap(({ PublicPort: port, Type: protocol, IP: address = '' }) =>
               port ? [{ port, protocol, address, container: Names[0]?.slice(1) ?? '' }] : [],
             ),
-          )
-          .concat(
-            [...projects].flatMap(([project, record]) =>
-              project === this.#state.name ? [] : standbyPortsOn(host.name, project, record),
-            ),
           ),
+          ...[...projects].flatMap(([project, record]) =>
+            project === this.#state.name ? [] : standbyPortsOn(host.name, project, record),
+          ),
+        ],
       }
     })
     return { hosts: facts, networks: survey.networks }

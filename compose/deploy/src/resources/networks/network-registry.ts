@@ -1,6 +1,7 @@
 /** What the plugin keeps and learns in the registry about networks: the table of subnets, and the announcements of the hosts. */
 
 import { isDeepStrictEqual } from 'node:util'
+import { type PortOwner, readPortOwners } from 'registrator/following-ports'
 import { type Subnet, subnetText } from 'registrator/subnet'
 import { type Client, nextIndex, textOf } from 'registry/client'
 import { type Millis, privateNetworkService } from 'registry/model'
@@ -25,6 +26,7 @@ interface Announcement {
   /** Undefined if the host cannot join networks that span hosts. */
   networks: HostNetworks | undefined
   endpoints: NetworkEndpoint[]
+  portOwners: PortOwner[]
   /** The projects in the host's `--projects` list. */
   listedProjects: string[]
 }
@@ -138,6 +140,7 @@ export class NetworkRegistry {
         address,
         networks: readNetworks(meta),
         endpoints: readEndpoints(meta),
+        portOwners: readPortOwners(meta),
         listedProjects: readProjects(Node, meta).projects,
       },
     ])

@@ -1,6 +1,7 @@
 /** Docker networks as one cluster-wide resource. A network that spans hosts has the same subnet and, for clients, the same ID on each host. */
 
 import { addressLabels, claimOf, inheritanceIn } from 'registrator/address-claims'
+import type { PortOwner } from 'registrator/following-ports'
 import { networkName as privateNetworkName } from 'registrator/private-address'
 import { contains, subnetText } from 'registrator/subnet'
 import { splitPhase } from 'registry/replacements'
@@ -31,6 +32,10 @@ export interface NetworkSurvey {
   networks: Record<string, { hosts: string[]; spansHosts: boolean }>
   /** The hosts that can join a network that spans hosts. */
   privateNetworkHosts: string[]
+  /** The hosts that forward the ports that follow their service. */
+  forwardingHosts: string[]
+  /** The containers with such ports, including stopped containers and those of failed hosts. */
+  portOwners: PortOwner[]
 }
 
 export interface NewContainer {
@@ -84,7 +89,9 @@ export class Networks {
     const privateNetworkHosts = this.#cluster.hosts.all
       .map(({ name }) => name)
       .filter((name) => announcements.get(name)?.networks)
-    return { networks: Object.fromEntries(networks), privateNetworkHosts }
+    const forwardingHosts = privateNetworkHosts.filter((name) => announcements.get(name)?.networks?.forwardsPorts)
+    const portOwners = [...announcements.values()].flatMap((announcement) => announcement.portOwners)
+    return { networks: Object.fromEntries(networks), privateNetworkHosts, forwardingHosts, portOwners }
   }
 
   /** @param query the client's query string, with its `?` */
