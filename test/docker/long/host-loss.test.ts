@@ -4,6 +4,7 @@ import { connectionTests } from '../host-loss/connections.ts'
 import { EntryCluster } from '../host-loss/entry-cluster.ts'
 import { certificateTests, settingTests, statusTests } from '../host-loss/entry-point.ts'
 import { loseHost, outcomeText } from '../host-loss/faults.ts'
+import { followingPortTests } from '../host-loss/following-ports.ts'
 import { privateSiteTests } from '../host-loss/private-site.ts'
 import { type HostName, skipAfterFailure, until } from '../hosts.ts'
 
@@ -30,6 +31,7 @@ describe('a site with three entry hosts', () => {
     })
 
   describe('a site without a published port', () => privateSiteTests(cluster))
+  describe('ports that follow their service', () => followingPortTests(cluster))
   describe('certificates', () => certificateTests(cluster))
   describe('status', () => statusTests(cluster))
   describe('the entry hosts', () => settingTests(cluster))
