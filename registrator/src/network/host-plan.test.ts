@@ -99,7 +99,12 @@ describe('the plan of a host', () => {
     )
     assert.deepEqual(rest, {
       guarded: [subnet('10.210.0.0/15')],
-      state: { addresses: new Map([['host2', '10.0.77.2']]), guests: ['172.18.0.2'], containers: undefined },
+      state: {
+        addresses: new Map([['host2', '10.0.77.2']]),
+        guests: ['172.18.0.2'],
+        containers: undefined,
+        ports: undefined,
+      },
     })
   })
 

@@ -97,6 +97,12 @@ export class HostTools {
     return { routes: readRoutes(shown), unreachable: readUnreachable(shown) }
   }
 
+  /** The IPv4 addresses of the interfaces that have a carrier, sorted. */
+  addresses(): string[] {
+    const all = Object.values(networkInterfaces()).flatMap((addresses) => addresses ?? [])
+    return [...new Set(all.flatMap(({ family, address }) => (family === 'IPv4' ? address : [])))].sort()
+  }
+
   /** This host's IPv4 address on the interface of its default route, or else on another interface outside Docker and the tunnel. */
   async lanAddress(): Promise<string | undefined> {
     const preferred = /\bdev (\S+)/.exec(await run('ip', ['-4', 'route', 'show', 'default']))?.[1] ?? ''

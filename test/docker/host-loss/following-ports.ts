@@ -195,8 +195,10 @@ export function followingPortTests(cluster: EntryCluster): void {
     await until('host3 runs the services', () => started().length === 3)
     const startOf = (name: string) => Date.parse(started().find(({ service }) => service === name)?.startedAt ?? '')
     const [pushedAt, receivedAt] = await Promise.all([
-      until('git push works', () => push() && Date.now()),
-      until('the subscriber gets a message', () => publish('after') && received().includes('after') && Date.now()),
+      until('git push works', () => (push() ? Date.now() : undefined)),
+      until('the subscriber gets a message', () =>
+        publish('after') && received().includes('after') ? Date.now() : undefined,
+      ),
     ])
     const dnsStart = startOf('names')
     const answeredAt = await until('DNS answers', () =>

@@ -1,13 +1,12 @@
 /** Reads what else uses this host's addresses at the ports that follow their service. */
-import { networkInterfaces } from 'node:os'
 import { listeningSocketsIn, socketTables } from 'registry/socket-table'
-import { type PortOwner, portText } from '../../following-ports.ts'
 import type { HostTools } from '../host-tools.ts'
+import { type PortOwner, portText } from './following-ports.ts'
 import { type HostSockets, noSockets } from './port-plan.ts'
 
 /** Reads nothing in a cluster without such ports, because the tables of a busy host are long. */
 export async function readHostSockets(
-  tools: Pick<HostTools, 'read'>,
+  tools: Pick<HostTools, 'read' | 'addresses'>,
   owners: readonly PortOwner[],
 ): Promise<HostSockets> {
   const wanted = new Set(owners.flatMap(({ ports }) => ports.map(portText)))
@@ -22,8 +21,5 @@ export async function readHostSockets(
     .flat()
     .filter((socket) => wanted.has(portText(socket)))
     .map(({ host, port, protocol }) => ({ host: host.replace(/^::ffff:(?=.*\.)/, ''), port, protocol }))
-  const addresses = Object.values(networkInterfaces())
-    .flatMap((each) => each ?? [])
-    .flatMap(({ family, address }) => (family === 'IPv4' ? address : []))
-  return { addresses: [...new Set(addresses)].sort(), listeners }
+  return { addresses: tools.addresses(), listeners }
 }

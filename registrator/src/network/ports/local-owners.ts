@@ -4,15 +4,6 @@ import { generationOf } from 'registry/replacements'
 import { nameserversLabel } from 'registry/spanning-networks'
 import { composeServiceOf } from '../../docker/compose-labels.ts'
 import {
-  canFollowAt,
-  followingPortsMax,
-  isClusterPort,
-  type Port,
-  type PortOwner,
-  parsePorts,
-  publishLabel,
-} from '../../following-ports.ts'
-import {
   attachedNetworks,
   attachmentsOf,
   type InspectedContainer,
@@ -21,6 +12,15 @@ import {
   type ListedNetwork,
   takesTraffic,
 } from '../containers/local-containers.ts'
+import {
+  canFollowAt,
+  followingPortsMax,
+  isClusterPort,
+  type Port,
+  type PortOwner,
+  parsePorts,
+  publishLabel,
+} from './following-ports.ts'
 
 export interface LocalPortOwner extends PortOwner {
   /** `target` is the container's own port. */

@@ -3,11 +3,11 @@
  * same port at the tunnel address of the container's host, which then chooses the container. Pure.
  */
 import type { ListeningSocket } from 'registry/socket-table'
-import { type Port, type PortOwner, portText, publishLabel, readPortOwners } from '../../following-ports.ts'
 import { addressIn, contains, parseSubnet, type Subnet } from '../../subnet.ts'
 import type { HostEntry } from '../host-entries.ts'
 import type { Route } from '../kernel-state.ts'
 import type { OutageStage, OutageStages } from '../outages/outage.ts'
+import { type Port, type PortOwner, portText, publishLabel, readPortOwners } from './following-ports.ts'
 import type { LocalPortOwner } from './local-owners.ts'
 
 /** What else uses this host's addresses. */

@@ -4,10 +4,10 @@ import { nameserversLabel, readNetworks } from 'registry/spanning-networks'
 import { matchSnapshot } from '../../../../test/snapshot.ts'
 import { chainsOf, packet, verdict } from '../../../test/chain-verdicts.ts'
 import { entry, host, inspected, routesOf } from '../../../test/network-host.ts'
-import { parsePorts, portText, readPortOwners, withPortOwners } from '../../following-ports.ts'
 import type { InspectedContainer } from '../containers/local-containers.ts'
 import type { HostEntry } from '../host-entries.ts'
 import type { Command } from '../network-plan.ts'
+import { parsePorts, portText, readPortOwners, withPortOwners } from './following-ports.ts'
 import { readHostSockets } from './host-sockets.ts'
 
 const routes = routesOf('172.17.0.0/16 docker0', '10.0.77.0/24 eth0', '10.216.0.0/21 br-gitdefault00')
@@ -253,7 +253,7 @@ describe('a port that follows its service', () => {
     }
     const read = async (path: string) => tables[path] ?? assert.fail(path)
     const { listeners } = await readHostSockets(
-      { read },
+      { read, addresses: () => [] },
       readPortOwners((await entryWith(2, server('10.216.0.130'))).meta),
     )
     assert.deepEqual(listeners, [
