@@ -22,4 +22,14 @@ describe('--dry-run', () => {
         /^((compose|volume|image|network) )?(up|rm|rmi|stop|start|create|tag|load|build|update) | leave$/m,
       )
     })
+
+  it("continues with an installed email address that Let's Encrypt refuses, also on a further host", () => {
+    const installed = { words: '--dry-run', file: `${settings}TRAEFIK=yes\nACME_EMAIL=you@example.com\n` }
+    const words = '--dry-run --with traefik --https you@example.com'
+    for (const options of [installed, { words, file: settings, environment: { JOIN_OVER_SSH: 'yes' } }]) {
+      const { code, output } = host.run({ ...options, answers })
+      assert.equal(code, 0, output)
+      assertMentions(output, 'warning', 'you@example.com', 'Start Traefik')
+    }
+  })
 })

@@ -27,6 +27,7 @@ describe('scripts/join.sh says plainly what is wrong', () => {
       { words: '--with traefik --floating-ip 10.0.77.50 --entry-hook hook' },
       '--entry-hook',
     ],
+    ['a placeholder as the email address', { words: '--with traefik --https you@example.com' }, 'your own email'],
     ['a missing hook', { words: '--with traefik --entry-hook no-such-hook' }, 'no-such-hook'],
     ['a hook that is no script', { words: '--with traefik --entry-hook /etc/passwd' }, '#!/bin/sh'],
     ['an unknown option', { words: '--join 10.0.77.22' }, '--join'],

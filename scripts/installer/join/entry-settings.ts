@@ -4,6 +4,8 @@ import { holderOf, isTaken } from '../host/engine.ts'
 import { entryPath, traefikContainer } from '../host/entry-containers.ts'
 import { textOf } from '../host/files.ts'
 import type { Installation } from '../host/installation.ts'
+import { sayDetail } from '../host/terminal.ts'
+import { checkAccountEmail } from '../lib/account-email.ts'
 import {
   checkEntrySettings,
   checkOneMover,
@@ -40,6 +42,12 @@ export function planEntry(run: Joining): EntryPlan | undefined {
   }
   const entry = readSettings(run)
   checkEntrySettings(entry)
+  const warning = checkAccountEmail(entry, {
+    // Over SSH, the address comes from a program that has checked it, or from the other entry hosts.
+    hasEmail: entry.email === host.setting('ACME_EMAIL') || Boolean(process.env.JOIN_OVER_SSH),
+    traefikOptions: host.setting('TRAEFIK_OPTIONS'),
+  })
+  if (warning) sayDetail(`warning: ${warning}`)
   if (movesAddress(entry) && !hasOwnRoutes(host))
     fail(
       "--floating-ip and --entry-hook need Traefik's file provider; remove --providers.file from TRAEFIK_OPTIONS in compose/.env",

@@ -197,7 +197,7 @@ function sayAddress(host: Installation, { floatingIp, hook, email }: EntryPlan):
     )
   else
     say(
-      `Traefik serves the websites of all hosts at http://${urlHost(host.outerAddress)}; to enable HTTPS, add "--https you@example.com"`,
+      `Traefik serves the websites of all hosts at http://${urlHost(host.outerAddress)}; to enable HTTPS, add "--https EMAIL" with your email address`,
     )
   if (!host.setting('REGISTRATOR_LABELS').split(',').includes('traefik'))
     say(

@@ -16,6 +16,9 @@ scripts/join.sh says plainly what is wrong a floating address that is none:
 scripts/join.sh says plainly what is wrong a floating address and a hook:
   - |
     scripts/join.sh: --floating-ip cannot be combined with --entry-hook; use --floating-ip in your own network, and --entry-hook in a cloud
+scripts/join.sh says plainly what is wrong a placeholder as the email address:
+  - |
+    scripts/join.sh: --https: Let's Encrypt refuses the email address "you@example.com", because example.com is only a placeholder. Replace it with your own email address
 scripts/join.sh says plainly what is wrong a missing hook:
   - |
     scripts/join.sh: --entry-hook: cannot read the file "no-such-hook"; expected the path of a script

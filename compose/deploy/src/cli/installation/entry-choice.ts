@@ -1,5 +1,7 @@
 /** The settings of Traefik and the entry point: the options, and otherwise the settings of an existing entry host. */
 import { statSync } from 'node:fs'
+import { printError } from 'registrator/print'
+import { checkAccountEmail } from 'rollcall-installer/lib/account-email'
 import { command } from 'rollcall-installer/lib/command'
 import {
   checkEntrySettings,
@@ -59,5 +61,10 @@ export async function chooseEntrySettings(
   }
   checkShippedHook(hook, settings.hookSettings)
   checkEntrySettings(settings)
+  const warning = checkAccountEmail(settings, {
+    hasEmail: email === setting('ACME_EMAIL'),
+    traefikOptions: setting('TRAEFIK_OPTIONS'),
+  })
+  if (warning) printError(`Warning: ${warning}.`)
   return settings
 }

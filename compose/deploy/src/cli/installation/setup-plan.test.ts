@@ -125,7 +125,7 @@ describe('the plan of an installation', () => {
         'tcp LISTEN 0 1 *:443 *:* users:(("nginx",pid=7,fd=4))',
       ],
     })
-    assert.deepEqual((await plan([host], '--https a@example.com')).seed.site, {
+    assert.deepEqual((await plan([host], '--https a@mail.example.com')).seed.site, {
       containers: ['blog'],
       programs: ['nginx (process 7)'],
     })
@@ -164,9 +164,50 @@ describe('the options of init', () => {
   })
   after(() => rmSync(folder, { recursive: true }))
 
+  it("refuse an email address that Let's Encrypt refuses", async () => {
+    matchSnapshot(await refusal(entryOf('--https you@example.com')))
+    const domains = [
+      'Example.ORG',
+      'example.net',
+      'localhost',
+      'nas.local',
+      'a.test',
+      'a.invalid',
+      '10.0.0.1',
+      'a..com',
+    ]
+    for (const domain of [...domains, 'a.com.', 'a_b.com', 'bücher.de'])
+      assertMentions(await refusal(entryOf(`--https me@${domain}`)), `me@${domain}`, 'your own email address')
+    for (const domain of ['mail.example.com', 'test.de', 'xn--bcher-kva.de', 'A-1.CO.UK'])
+      assert.equal((await entryOf(`--https me@${domain}`)).email, `me@${domain}`)
+  })
+
+  it('accept any email address for another authority', async () => {
+    const entryWith = (settings: object) => entryOf('--https you@example.com', member(1, settings))
+    await entryWith({ ACME_SERVER: 'https://ca.internal/directory' })
+    await entryWith({
+      TRAEFIK_OPTIONS: '--certificatesresolvers.letsencrypt.acme.caserver=https://ca.internal/directory',
+    })
+    await refusal(entryWith({ ACME_SERVER: 'https://acme-staging-v02.api.letsencrypt.org/directory' }))
+  })
+
+  it('only warn of such an email address if the cluster has it already', async () => {
+    const { error } = console
+    const warnings: string[] = []
+    console.error = (line) => warnings.push(line)
+    try {
+      for (const words of ['', '--https you@example.com'])
+        await entryOf(words, member(1, { ACME_EMAIL: 'you@example.com' }))
+    } finally {
+      console.error = error
+    }
+    assert.equal(warnings.length, 2)
+    matchSnapshot(warnings[0])
+  })
+
   it('keep the settings of an entry host, unless a value is empty', async () => {
-    const model = member(1, { ACME_EMAIL: 'a@example.com' })
-    assert.equal((await entryOf('--floating-ip 10.0.0.50', model)).email, 'a@example.com')
+    const model = member(1, { ACME_EMAIL: 'a@mail.example.com' })
+    assert.equal((await entryOf('--floating-ip 10.0.0.50', model)).email, 'a@mail.example.com')
     assert.equal((await entryOf('--https=', model)).email, '')
   })
 
