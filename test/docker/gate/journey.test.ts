@@ -69,7 +69,10 @@ describe('the journey of a site on three hosts', () => {
     ProxiedSite.importNginx(cluster)
     cluster.buildRedis()
     site.write('compose.override.yml', { 'x-rollcall': { failover: true }, services: { digest } })
-    await site.deploy(1)
+    const output = await site.deploy(1)
+    // The laptop reaches no DNS server.
+    assertMentions(output, 'no answer for blog.example.com', 'must point to 10.0.77.50')
+    assert.doesNotMatch(output, /Ports? .* of 10\.0\.77\.50/)
     assert.equal(cluster.visit('/').stdout, '1')
     await until('the status promises a recovery', async () => {
       assertMentions(await cluster.type('docker rollcall status'), 'Recovers from the loss of any host')

@@ -31,8 +31,8 @@ export class Gallery extends Project {
     super(cluster, 'gallery')
   }
 
-  /** Deploys the site, with the override file if there is one. Only host1 has the images. */
-  async deploy(megabytes: number): Promise<void> {
+  /** Deploys the site, with the override file if there is one. Only host1 has the images. @returns the output of `up` */
+  async deploy(megabytes: number): Promise<string> {
     const { hosts } = this.cluster
     importPostgres(hosts, 'host1')
     const archive = hosts.must(['test/docker/debian-image.sh', 'python3-psycopg2', 'python3-redis', 'busybox']).trim()
@@ -47,9 +47,10 @@ export class Gallery extends Project {
       this.write(file, readFileSync(`${root}/test/docker/host-loss/gallery/${file}`, 'utf8'))
     this.write('nginx.conf', nginxConfiguration)
     writePostgresScript(this)
-    await this.compose('up -d')
+    const output = await this.compose('up -d 2>&1')
     await this.compose(`exec -T web python3 /app.py fill ${megabytes}`)
     await this.cluster.untilServing()
+    return output
   }
 
   /** Deploys `failover: true` with these further keys. @returns the output of `up` */

@@ -1,6 +1,7 @@
 import type { Client } from 'registry/client'
 import type { Clock } from './clock.ts'
 import type { Hosts } from './hosts.ts'
+import type { VisitorNetwork } from './visitor-network.ts'
 
 /** Everything that the plugin talks to. `cli/access/open-cluster.ts` creates the value. */
 export interface Cluster {
@@ -10,6 +11,8 @@ export interface Cluster {
   registry: Client
   /** Default: the system's clock. */
   clock?: Clock
+  /** Without this network, `up` checks no site. */
+  visitorNetwork?: VisitorNetwork
   /** Shows a line to the user. */
   log(line: string): void
   /** Shows a line about a success, which only the user of a command needs to see. */

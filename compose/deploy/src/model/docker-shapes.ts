@@ -68,6 +68,8 @@ export interface ContainerSummary {
   ImageID: string
   /** Only in the containerd store. */
   ImageManifestDescriptor?: { digest: string; platform?: { architecture: string } }
+  /** The entry point and its arguments, separated by spaces. */
+  Command?: string
   Created: number
   State: string
   Status: string

@@ -7,6 +7,7 @@ import { Engine } from '../../engine/engine.ts'
 import { type Host, Hosts } from '../../engine/hosts.ts'
 import { HostUnreachable, messageOf, PluginError } from '../../model/errors.ts'
 import { markedHosts } from '../../store/host-records.ts'
+import { systemNetwork } from '../sites/system-network.ts'
 import { confirmedHost, guessUrl, localUrl, tunnelUrl } from './discovery.ts'
 import { enroll } from './enrollment.ts'
 import { Logins } from './logins.ts'
@@ -138,6 +139,7 @@ async function assemble(
     hosts,
     registry,
     agent: () => ({ send: hasAddress ? sendTo(environment) : send, token: tokenSource({}, credentials)() }),
+    visitorNetwork: systemNetwork(environment),
     log: printError,
     isOutdated: async () => JSON.stringify(await currentMembers()) !== JSON.stringify(members),
     close: () => {

@@ -12,6 +12,8 @@ import { containersOf, type ProjectState } from '../../operations/projects/proje
 import type { ProxyContext } from '../../proxy/call.ts'
 import { unknownSummary } from '../../proxy/container-directory.ts'
 import { readDeployKeys } from '../../store/deploy-keys.ts'
+import { newSites } from '../sites/new-sites.ts'
+import { checkSites } from '../sites/site-check.ts'
 import { type ComposeArguments, isSet } from './compose-arguments.ts'
 import { recordModes, warnOfFormerData, warnOfUncoveredData } from './data-warnings.ts'
 import type { LocalProject } from './local-project.ts'
@@ -37,12 +39,19 @@ interface ComposeResult extends PlacedProject {
   status: number
 }
 
+interface AppliedUp {
+  deployment: Deployment
+  status: number
+  /** The project's containers before the command. */
+  before: HostContainer[]
+}
+
 /** @returns the exit status */
 export async function up(command: UpCommand): Promise<number> {
   const { context, local, review } = command
   if (review && pendingSteps(review.pending).length === 0) return reportUnchanged(command, review)
   review?.forget()
-  const { deployment, status } = await context.deployments.change(
+  const { deployment, status, before } = await context.deployments.change(
     local.project.name,
     (locked) => apply(command, locked),
     {
@@ -51,10 +60,14 @@ export async function up(command: UpCommand): Promise<number> {
   )
   // `Deployment.end` stores the revision, sets up the backups and the standbys, and releases the lock.
   await context.deployments.close()
-  return status || reportResult(command, deployment)
+  if (status !== 0) return status
+  const { state } = deployment
+  const finalStatus = reportResult(command, deployment)
+  await checkSites(context, newSites(local.project, before, containersOf(state)), state.otherContainers)
+  return finalStatus
 }
 
-async function apply(command: UpCommand, deployment: Deployment): Promise<{ deployment: Deployment; status: number }> {
+async function apply(command: UpCommand, deployment: Deployment): Promise<AppliedUp> {
   const { context, parsed, local } = command
   const before = containersOf(deployment.state)
   await requireChangeable(context, deployment, local, parsed)
@@ -64,7 +77,7 @@ async function apply(command: UpCommand, deployment: Deployment): Promise<{ depl
   await recordContainers(command, deployment, result, pending)
   // A service may have failed because it has lost its data.
   await warnOfFormerData(context, deployment, local, before)
-  return { deployment, status: result.status }
+  return { deployment, status: result.status, before }
 }
 
 function reportUnchanged({ context: { log, hosts }, local }: UpCommand, { snapshot, warnings }: UpReview): number {
