@@ -7,6 +7,7 @@ import { promisify } from 'node:util'
 import { entryService, floatingService } from 'registry/entry-point'
 import { assertMentions } from '../../../test/mentions.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
+import { testEntryPorts } from '../src/cli/installation/entry-ports.ts'
 import { loginAddresses } from '../src/cli/sites/entry-addresses.ts'
 import { composeDouble } from './compose-double.ts'
 import { answer, type CertificateKind, credentials, InternetDouble, redirect } from './internet-double.ts'
@@ -376,5 +377,14 @@ describe("this machine's network", () => {
     const module = import.meta.resolve('../src/cli/sites/system-network.ts')
     const args = ['--input-type=module', '-e', program, module, internet.dnsServer]
     assert.equal((await promisify(execFile)(process.execPath, args)).stdout, '[]\n')
+  })
+
+  it('tries the ports of the entry hosts and of their shared address for init', async () => {
+    const entryPoint = { hosts: [{ name: 'host1', address: entry }], sharedAddress: '203.0.113.50', hasHook: false }
+    const test = (hasHttps: boolean) => testEntryPorts(internet.network(), { ...entryPoint, hasHttps }, bench.clock)
+    await serve('203.0.113.50', 'default')
+    await internet.listen(entry, 80, net.createServer())
+    matchSnapshot(await test(true))
+    matchSnapshot(await test(false))
   })
 })

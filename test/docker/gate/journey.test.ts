@@ -62,6 +62,7 @@ describe('the journey of a site on three hosts', () => {
     assertMentions(hosts.try('host1', `${cluster.folder}/bin/ssh host2 true`).output, 'Permission denied')
     const output = await cluster.operate(cluster.httpsInit)
     assertMentions(output, await cluster.type('docker rollcall backup password'))
+    assertMentions(output, 'domain names to 10.0.77.50', 'reaches ports 80 and 443 of 10.0.77.50, 10.0.77.22')
     assert.equal(cluster.network.registry('host1', 'operator raft list-peers').stdout.match(/ true /g)?.length, 3)
   })
 

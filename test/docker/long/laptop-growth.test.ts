@@ -125,7 +125,8 @@ describe('a server with a site that a laptop turns into a cluster', () => {
     await until('host1 has failed', () => cluster.network.registry('host3', 'members').stdout.includes(' failed '))
     assertMentions(await host('remove host1', 1), '--recover')
     await host('remove --recover host1')
-    await cluster.operate('docker rollcall init --yes --with traefik root@host3')
+    const output = await cluster.operate('docker rollcall init --yes --with traefik root@host3')
+    assertMentions(output, `domain names to ${addresses.host3}`, `reaches port 80 of ${addresses.host3}`)
     await untilPage('host3', 'new')
   })
 

@@ -93,3 +93,6 @@ the check of a new site without HTTPS explains a redirect to HTTPS:
       - web redirects to HTTPS, which Traefik does not serve. To add HTTPS, run "docker rollcall init --https EMAIL" with your hosts.
 this machine's network stays unused without Traefik:
   - No host runs Rollcall's Traefik. Unless your own proxy serves blog.example.com, run "docker rollcall init --https EMAIL" with your hosts.
+this machine's network tries the ports of the entry hosts and of their shared address for init:
+  - - "Warning: Port 443 of 203.0.113.1 refused the connection. Allow TCP port 443 in your provider's firewall and on the host, and check Traefik with \"docker rollcall status\"."
+  - - This machine reaches port 80 of 203.0.113.50 and 203.0.113.1.

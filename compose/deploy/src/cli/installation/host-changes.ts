@@ -6,9 +6,12 @@ import { markedHosts, unmarkHost } from '../../store/host-records.ts'
 import { UsageError } from '../command-line.ts'
 import { recreateProjects } from '../commands/abandon-recreation.ts'
 import { confirm } from '../confirmation.ts'
+import { recordTarget } from '../sites/entry-addresses.ts'
+import { systemNetwork } from '../sites/system-network.ts'
 import { examineMembers, restoreProtection, saveHostList, withCluster } from './connected-cluster.ts'
 import { type Departure, examineDeparture, leavingPhases, lossPhases } from './departure.ts'
 import { chooseEntrySettings, hasEntryOptions } from './entry-choice.ts'
+import { withLoginAddresses } from './entry-ports.ts'
 import { evacuationPhases } from './evacuation.ts'
 import type { HostOptions } from './host-options.ts'
 import { managementToken } from './operator-token.ts'
@@ -29,9 +32,14 @@ async function planAddition(options: HostOptions, listed: Server[], all: Server[
   const members = all.filter(({ name }) => !listed.some((host) => host.cluster && host.name === name))
   const entry = await chooseEntrySettings(options, [leaving ?? [], all].flat().find(runsTraefik))
   const wantsTraefik = hasEntryOptions(options) || (leaving !== undefined && runsTraefik(leaving))
+  const network = systemNetwork(process.env)
+  const [reachedHosts, reachedMembers] = await Promise.all([
+    withLoginAddresses(network, listed),
+    withLoginAddresses(network, members),
+  ])
   const plan = planSetup({
-    listed,
-    members,
+    listed: reachedHosts,
+    members: reachedMembers,
     leaving: leaving?.name,
     subnet: options.values.subnet,
     entry,
@@ -43,6 +51,13 @@ async function planAddition(options: HostOptions, listed: Server[], all: Server[
     ...setup.joining(),
     ...phase(`Connect this machine to ${namesOf(plan.hosts)}`, () => saveHostList(plan.hosts)),
     ...setup.completion(),
+    ...phase(
+      'Try the ports of Traefik from this machine',
+      async () => {
+        for (const line of await setup.testEntryPorts(network)) print(line)
+      },
+      plan.hosts.some(({ isEntry }) => isEntry) && !setup.defersTraefik,
+    ),
   ]
   return { ...plan, setup, joining }
 }
@@ -112,7 +127,7 @@ export async function replaceHost(options: HostOptions): Promise<number> {
     fail(
       `only ${name} had the settings of Traefik; pass them again with --https EMAIL or --with traefik. No host was changed`,
     )
-  const { setup, joining, seed, hosts } = await planAddition(
+  const { setup, joining, seed, hosts, entryPoint } = await planAddition(
     options,
     [successor],
     [...remaining, ...(server ? [server] : [])],
@@ -125,7 +140,7 @@ export async function replaceHost(options: HostOptions): Promise<number> {
   refuseAbandonedName(added, !isSameMachine && (added.name === name || departure.abandoned.includes(added.name)))
   if (isLost || setup.newHosts.length > 0) setup.token = await managementToken(seed, options, 'replacing a host')
   const pointNames = async (): Promise<void> =>
-    confirm(`Do your domain names point to ${added.name} now?`, options.flags.has('yes')).catch(() =>
+    confirm(`Do your domain names point to ${recordTarget(entryPoint)} now?`, options.flags.has('yes')).catch(() =>
       fail(`${name} stays in the cluster, and keeps serving your sites`),
     )
   let survives = false
@@ -135,7 +150,7 @@ export async function replaceHost(options: HostOptions): Promise<number> {
         joining,
         evacuationPhases(server, hosts, [...hosts, ...remaining.filter(({ name }) => name !== added.name)]),
         phase(
-          `Wait until you have pointed your domain names to ${added.name}`,
+          `Wait until you have pointed your domain names to ${recordTarget(entryPoint)}`,
           pointNames,
           isOnlyProxy && !options.flags.has('yes'),
         ),

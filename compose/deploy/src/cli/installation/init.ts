@@ -14,8 +14,10 @@ import { endKeptLogins } from '../access/kept-logins.ts'
 import { Logins } from '../access/logins.ts'
 import { pluginDirectory, readSettings, type Settings } from '../access/settings.ts'
 import { UsageError } from '../command-line.ts'
+import { systemNetwork } from '../sites/system-network.ts'
 import { restoreProtection, withCluster } from './connected-cluster.ts'
 import { chooseEntrySettings, hasEntryOptions } from './entry-choice.ts'
+import { withLoginAddresses } from './entry-ports.ts'
 import type { HostOptions } from './host-options.ts'
 import { managementToken, unshownToken } from './operator-token.ts'
 import { reviewAndApply } from './plan-review.ts'
@@ -25,7 +27,8 @@ import { planSetup, runsTraefik } from './setup-plan.ts'
 
 export async function init(options: HostOptions): Promise<number> {
   if (options.operands.length === 0) throw new UsageError('init requires at least one host, such as root@203.0.113.10')
-  const listed = await examineNewHosts(options.operands)
+  const network = systemNetwork(process.env)
+  const listed = await withLoginAddresses(network, await examineNewHosts(options.operands))
   const entry = await chooseEntrySettings(options, listed.find(runsTraefik))
   const plan = planSetup({
     listed,
@@ -75,7 +78,7 @@ export async function init(options: HostOptions): Promise<number> {
     ),
   ]
   if (!(await reviewAndApply(options, phases.flat(), setup.notes))) return 0
-  print(`\nThe cluster is ready.\n${setup.notes.join('\n')}`)
+  print(['\nThe cluster is ready.', ...setup.notes, ...(await setup.testEntryPorts(network))].join('\n'))
   if (!showsSecrets) return 0
   print(`\nSave these secrets outside the cluster. The token is not shown again.
   Management token, to add and replace hosts:     ${setup.token}

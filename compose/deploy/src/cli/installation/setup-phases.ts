@@ -8,6 +8,9 @@ import { inParallel } from 'rollcall-installer/lib/waiting'
 import { copyFiles, sendEntrySettings } from 'rollcall-installer/remote/delivery'
 import { askAgent, checkRequirementsOn, logIn, withToken } from 'rollcall-installer/remote/facts'
 import { testPorts } from 'rollcall-installer/remote/port-test'
+import { during } from '../../engine/activities.ts'
+import type { VisitorNetwork } from '../../engine/visitor-network.ts'
+import { testEntryPorts } from './entry-ports.ts'
 import type { HostOptions } from './host-options.ts'
 import { findRelease } from './host-release.ts'
 import { installRelease, pullIfMissing, shareImages } from './image-copies.ts'
@@ -70,6 +73,14 @@ export class Setup {
     const sites = this.#occupied.map(({ name, site }) => `${describeHolders(site)} on ${name}`).join(' and ')
     const deferral = `Traefik does not start yet, because its ports are used by ${sites}. Deploy your project with Traefik's labels, then run this command again with --switch-over.`
     return [...this.#plan.notes, ...(this.defersTraefik ? [deferral] : [])]
+  }
+
+  /** Call after the last phase. @returns lines for the user */
+  async testEntryPorts(network: VisitorNetwork): Promise<string[]> {
+    const { hosts, entryPoint } = this.#plan
+    const started = entryPoint.hosts.filter(({ name }) => hosts.some((host) => host.name === name))
+    if (started.length === 0 || this.defersTraefik) return []
+    return during('Trying the ports of Traefik', () => testEntryPorts(network, { ...entryPoint, hosts: started }))
   }
 
   /** Changes no cluster. */

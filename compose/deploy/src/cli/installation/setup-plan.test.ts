@@ -96,6 +96,18 @@ describe('the plan of an installation', () => {
     assertMentions((await plan([bare(1), bare(2)], '--floating-ip 10.0.0.50')).notes, 'names to 10.0.0.50')
   })
 
+  it('names the address at which visitors reach the entry host', async () => {
+    const behindNat = { sshAddress: '10.0.0.1', addresses: [{ address: '10.0.0.1', prefixLength: 24, device: 'eth0' }] }
+    const notes = async (changes: object) => (await plan([bare(1, changes)], '--with traefik')).notes
+    assertMentions(await notes({ ...behindNat, loginAddresses: ['198.51.100.1'] }), 'names to 198.51.100.1 (host1).')
+    assertMentions(await notes({ sshAddress: '10.0.0.1', loginAddresses: ['10.0.0.1'] }), 'names to 203.0.113.1')
+    assertMentions(await notes(behindNat), 'names to 10.0.0.1 (host1), or to a public address')
+  })
+
+  it('names the addresses for a load balancer', async () => {
+    matchSnapshot((await plan([bare(1), bare(2)], '--load-balancer', { hasLoadBalancer: true })).notes)
+  })
+
   it('says what each size survives', async () => {
     for (const size of [[1], [1, 2], [1, 2, 3]])
       matchSnapshot(

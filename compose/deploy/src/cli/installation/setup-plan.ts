@@ -1,5 +1,5 @@
 /** Decides what each host needs to become a member. Pure. */
-import { BlockList, isIP } from 'node:net'
+import { BlockList, isIP, isIPv4 } from 'node:net'
 import {
   familyOf,
   isInternetAddress,
@@ -12,8 +12,14 @@ import { type EntrySettings, entryHostsMax, movesAddress, variableOf } from 'rol
 import { featuresOf } from 'rollcall-installer/lib/env-file'
 import { fail } from 'rollcall-installer/lib/errors'
 import { failForObstacles, type HostFacts } from 'rollcall-installer/remote/facts'
+import { type EntryPoint, recordTarget, visitorAddress } from '../sites/entry-addresses.ts'
 
-type Candidate = HostFacts & { chosenName: string; machine: { label: string } }
+type Candidate = HostFacts & {
+  chosenName: string
+  machine: { label: string }
+  /** The addresses at which the user's machine reaches the host. */
+  loginAddresses?: string[]
+}
 
 export interface SetupRequest<Host> {
   /** The hosts to set up, which may be members already. */
@@ -45,6 +51,8 @@ export interface SetupPlan<Host> {
   /** Creates the cluster, or admits the new hosts. */
   seed: Host & Role
   entry: EntrySettings
+  /** The entry point after the change. Has no hosts without Traefik. */
+  entryPoint: EntryPoint
   isSecure: boolean
   hasNetwork: boolean
   isInTunnel: boolean
@@ -94,10 +102,9 @@ export function planSetup<Host extends Candidate>(request: SetupRequest<Host>): 
     }),
   )
   const { isSecure = true, hasNetwork = true } = seed.cluster ? featuresOf(seed.settings.COMPOSE_FILE) : {}
-  const notes = survivalNotes(
-    all.filter(({ name }) => name !== request.leaving),
-    entry,
-  )
+  const remaining = all.filter(({ name }) => name !== request.leaving)
+  const entryPoint = entryPointOf(remaining, entry)
+  const notes = [sizeNote(remaining), ...entryNotes(entryPoint, remaining.length)]
   const predecessor = members.find(({ name }) => name === request.leaving)
   return {
     hosts,
@@ -105,6 +112,7 @@ export function planSetup<Host extends Candidate>(request: SetupRequest<Host>): 
     predecessor,
     seed,
     entry,
+    entryPoint,
     isSecure,
     hasNetwork,
     isInTunnel: seed.settings.NETWORK_TUNNEL === 'yes',
@@ -243,25 +251,41 @@ export function sizeNote(hosts: readonly HostFacts[]): string {
   return 'With one host, the loss of that host stops everything. Send backups elsewhere with "docker rollcall backup target", or add hosts with "docker rollcall host add".'
 }
 
-function survivalNotes(hosts: (Candidate & Role)[], entry: EntrySettings): string[] {
-  const notes = [sizeNote(hosts)]
-  const proxies = hosts.filter((host) => host.isEntry || runsTraefik(host)).map(({ name }) => name)
-  if (proxies.length === 0)
-    notes.push(
-      'No host runs Traefik, so a site is down whenever the host of its published port is down. To add Traefik, pass --https EMAIL or --with traefik.',
-    )
-  else if (!movesAddress(entry) && proxies.length > 1)
-    notes.push(
-      `Let a load balancer forward the TCP ports 80 and 443 to ${proxies.join(', ')}. Without a load balancer, a site is down whenever the host of its domain name is down.`,
-    )
-  else if (!movesAddress(entry))
-    notes.push(
-      `Point your domain names to ${proxies[0]}. The loss of that host takes your sites down${hosts.length > 1 ? '; to prevent that, pass --floating-ip or --entry-hook to "init"' : ''}.`,
-    )
-  else {
-    const address = entry.floatingIp || variableOf(entry.hookSettings, 'FLOATING_IP')
-    if (entry.hook) notes.push('As soon as Traefik runs, the entry hook leads your visitors to this cluster.')
-    if (address) notes.push(`Point your domain names to ${address}.`)
+function entryPointOf(hosts: (Candidate & Role)[], entry: EntrySettings): EntryPoint {
+  const addressOf = ({ loginAddresses = [], settings, sshAddress, address, addresses }: Candidate & Role) =>
+    visitorAddress([
+      ...loginAddresses,
+      settings.NETWORK_ENDPOINT?.split(':')[0] ?? '',
+      address,
+      sshAddress,
+      // Most hosts in a private network have a global IPv6 address, which the router does not open to visitors.
+      ...addresses.map((each) => each.address).filter(isIPv4),
+    ])
+  return {
+    hosts: hosts
+      .filter((host) => host.isEntry || runsTraefik(host))
+      .map((host) => ({ name: host.name, address: addressOf(host) })),
+    sharedAddress: entry.floatingIp || variableOf(entry.hookSettings, 'FLOATING_IP'),
+    hasHook: entry.hook !== '',
+    hasHttps: entry.email !== '',
   }
-  return notes
+}
+
+function entryNotes(entryPoint: EntryPoint, hostCount: number): string[] {
+  const { hosts, sharedAddress, hasHook } = entryPoint
+  if (hosts.length === 0)
+    return [
+      'No host runs Traefik, so a site is down whenever the host of its published port is down. To add Traefik, pass --https EMAIL or --with traefik.',
+    ]
+  const records = `Point your domain names to ${recordTarget(entryPoint)}.`
+  const hookNote = 'As soon as Traefik runs, the entry hook leads your visitors to'
+  if (hasHook)
+    return sharedAddress ? [`${hookNote} this cluster.`, records] : [`${hookNote} ${recordTarget(entryPoint)}.`]
+  if (sharedAddress) return [records]
+  if (hosts.length > 1)
+    return [
+      `${records} Let the load balancer forward the TCP ports 80 and 443. Without a load balancer, a site is down whenever the host of its domain name is down.`,
+    ]
+  const remedy = hostCount > 1 ? '; to prevent that, pass --floating-ip or --entry-hook to "init"' : ''
+  return [`${records} The loss of ${hosts[0]?.name} takes your sites down${remedy}.`]
 }

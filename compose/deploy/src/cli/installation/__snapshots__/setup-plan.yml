@@ -1,10 +1,13 @@
+the plan of an installation names the addresses for a load balancer:
+  - - With two hosts, each can keep the backups of the other, but nothing fails over. After the loss of either, run "docker rollcall host remove --recover HOST".
+    - Point your domain names to your load balancer for 203.0.113.1 (host1) and 203.0.113.2 (host2). Let the load balancer forward the TCP ports 80 and 443. Without a load balancer, a site is down whenever the host of its domain name is down.
 the plan of an installation says what each size survives:
   - - With one host, the loss of that host stops everything. Send backups elsewhere with "docker rollcall backup target", or add hosts with "docker rollcall host add".
-    - Point your domain names to host1. The loss of that host takes your sites down.
+    - Point your domain names to 203.0.113.1 (host1). The loss of host1 takes your sites down.
   - - With two hosts, each can keep the backups of the other, but nothing fails over. After the loss of either, run "docker rollcall host remove --recover HOST".
-    - Point your domain names to host1. The loss of that host takes your sites down; to prevent that, pass --floating-ip or --entry-hook to "init".
+    - Point your domain names to 203.0.113.1 (host1). The loss of host1 takes your sites down; to prevent that, pass --floating-ip or --entry-hook to "init".
   - - With 3 hosts, the cluster keeps working after the loss of any host.
-    - Point your domain names to host1. The loss of that host takes your sites down; to prevent that, pass --floating-ip or --entry-hook to "init".
+    - Point your domain names to 203.0.113.1 (host1). The loss of host1 takes your sites down; to prevent that, pass --floating-ip or --entry-hook to "init".
 the plan of an installation names the obstacles of all hosts:
   - |-
     no host was changed, because some hosts are not ready:
