@@ -3,8 +3,9 @@
  * started, or because another program used port 53 for a while. Docker does not retry then, whatever the restart policy. Handles
  * only containers with a restart policy and the label rollcall.starter.
  */
+
+import type { ListedContainer } from 'registry/public-databases'
 import { askEngine, Refusal } from './engine-request.ts'
-import type { ListedContainer } from './public-ports.ts'
 
 interface Inspected {
   Name: string

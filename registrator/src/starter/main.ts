@@ -19,6 +19,7 @@ import { readFile } from 'node:fs/promises'
 import { networkInterfaces } from 'node:os'
 import { setTimeout as pause } from 'node:timers/promises'
 import { isPublicAddress } from 'registry/ip'
+import type { Condition } from 'registry/notice-debouncer'
 import { relayOf } from 'registry/resolv-conf'
 import { ProblemPoller } from '../notices/problem-poller.ts'
 import { print } from '../print.ts'
@@ -35,7 +36,7 @@ import { Sampler } from './resources/sampler.ts'
 const resolvFile = '/host-dns/resolv.conf'
 const { STARTER_INTERVAL = '5', HOST_ROOT, DNS_BIND = '', AGENT_URL = '' } = process.env
 const { HOST_AGENT_URL = '', HTTP_BIND = '', NETWORK_ENDPOINT = '' } = process.env
-const hasPublicEndpoint = isPublicAddress(NETWORK_ENDPOINT.replace(/:\d+$/, ''))
+const endpointAddress = NETWORK_ENDPOINT.replace(/:\d+$/, '')
 const every = Number(STARTER_INTERVAL) * 1000
 const say = (message: string): void => print(`starter: ${message}`)
 for (const signal of ['SIGTERM', 'SIGINT']) process.on(signal, () => process.exit(0))
@@ -54,6 +55,13 @@ function hostAddresses(): string[] {
   return Object.values(networkInterfaces()).flatMap((addresses = []) => addresses.map(({ address }) => address))
 }
 
+async function findPublicDatabases(containers: FailedContainers | undefined): Promise<Condition[]> {
+  // A host in a home network has a public IPv6 address too, but its router blocks incoming connections.
+  const addresses = [endpointAddress, ...hostAddresses().filter((address) => !address.includes(':'))]
+  if (containers === undefined || !addresses.some(isPublicAddress)) return []
+  return publicDatabases(await containers.running(), addresses)
+}
+
 function watchHost(containers: FailedContainers | undefined): void {
   const forwarding = new PacketForwarding({
     setting: () => readFile('/proc/sys/net/ipv4/ip_forward', 'utf8'),
@@ -63,7 +71,7 @@ function watchHost(containers: FailedContainers | undefined): void {
     find: async () => [
       ...(AGENT_URL === '' ? [] : await forwarding.faults()),
       ...publicApi(HTTP_BIND, hostAddresses(), AGENT_URL === '' ? 'host' : 'bridge'),
-      ...publicDatabases((hasPublicEndpoint && (await containers?.running())) || []),
+      ...(await findPublicDatabases(containers)),
     ],
     report: (notices) => reportToAgent(AGENT_URL || HOST_AGENT_URL, process.env, notices),
     wall: Date.now,

@@ -17,16 +17,25 @@ describe('the public ports of a host', () => {
       Names: [`/${name}`],
       Ports: [{ PrivatePort, ...(IP && { IP, PublicPort: 15_000 }) }],
     })
-    const found = publicDatabases([
-      container('db', 5432, '0.0.0.0'),
-      container('inside', 5432, '10.210.1.1'),
-      container('unpublished', 6379),
-      container('web', 80, '0.0.0.0'),
-      { Names: ['/none'], Ports: null },
-    ])
+    const found = publicDatabases(
+      [
+        container('db', 5432, '0.0.0.0'),
+        container('inside', 5432, '10.210.1.1'),
+        container('unpublished', 6379),
+        container('web', 80, '0.0.0.0'),
+        { Names: ['/none'], Ports: null },
+      ],
+      ['203.0.113.10'],
+    )
     assert.deepEqual(
       found.map(({ facts }) => facts),
-      [{ container: 'db', hostPort: '15000', containerPort: '5432' }],
+      [{ container: 'db', hostPort: '15000', containerPort: '5432', network: 'bridge' }],
     )
+  })
+
+  it("include a database in the host's network, but only on a public host", () => {
+    const cache = { Names: ['/cache'], Image: 'redis:7', HostConfig: { NetworkMode: 'host' }, Ports: [] }
+    assert.deepEqual(publicDatabases([cache], ['203.0.113.10'])[0]?.facts?.network, 'host')
+    assert.deepEqual(publicDatabases([cache], ['192.168.1.10']), [])
   })
 })

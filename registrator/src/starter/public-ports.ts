@@ -2,15 +2,7 @@
 import { isPublicAddress, isWildcard } from 'registry/ip'
 import type { Condition } from 'registry/notice-debouncer'
 import { publicApiKind, publicDatabaseKind } from 'registry/notices'
-
-/** A row of Docker's `GET /containers/json`. */
-export interface ListedContainer {
-  Names: string[]
-  Ports: { IP?: string; PrivatePort: number; PublicPort?: number }[] | null
-}
-
-/** SQL Server, etcd, MySQL, PostgreSQL, CouchDB, Redis, Cassandra, Elasticsearch, Memcached and MongoDB. */
-const databasePorts: readonly number[] = [1433, 2379, 3306, 5432, 5984, 6379, 9042, 9200, 11211, 27017]
+import { isPublicPort, type ListedContainer, listedDatabasePorts } from 'registry/public-databases'
 
 /**
  * @param httpBind HTTP_BIND of compose/.env
@@ -23,17 +15,16 @@ export function publicApi(httpBind: string, addresses: readonly string[], networ
   return subject === undefined ? [] : [{ kind: publicApiKind, subject, facts: { network }, gracePeriod: 0 }]
 }
 
-export function publicDatabases(containers: readonly ListedContainer[]): Condition[] {
-  return containers.flatMap(({ Names, Ports }) => {
-    const container = Names[0]?.slice(1) ?? ''
-    return (Ports ?? [])
-      .filter(
-        ({ IP = '', PrivatePort }) => databasePorts.includes(PrivatePort) && (isWildcard(IP) || isPublicAddress(IP)),
-      )
-      .map(({ PrivatePort, PublicPort }) => ({
+/** @param hostAddresses the addresses at which the host is known to be reachable */
+export function publicDatabases(containers: readonly ListedContainer[], hostAddresses: readonly string[]): Condition[] {
+  return containers.flatMap((listed) => {
+    const container = listed.Names[0]?.slice(1) ?? ''
+    return listedDatabasePorts(listed)
+      .filter((port) => isPublicPort(port, hostAddresses))
+      .map(({ hostPort, containerPort, usesHostNetwork }) => ({
         kind: publicDatabaseKind,
-        subject: `${container}:${PublicPort}`,
-        facts: { container, hostPort: `${PublicPort}`, containerPort: `${PrivatePort}` },
+        subject: `${container}:${hostPort}`,
+        facts: { container, hostPort, containerPort: `${containerPort}`, network: usesHostNetwork ? 'host' : 'bridge' },
         gracePeriod: 0,
       }))
   })

@@ -26,7 +26,7 @@ export const missingKeysKind = 'missing-login-keys'
 
 /** The starter reports that the HTTP API listens on a public address, the subject. The fact `network` is `host` or `bridge`. */
 export const publicApiKind = 'public-api'
-/** The starter of a tunnel host with a public endpoint reports a published database port, with `container`, `hostPort` and `containerPort`. */
+/** The starter reports a database port on a public address, with `container`, `hostPort`, `containerPort` and `network`. */
 export const publicDatabaseKind = 'public-database'
 
 export const noticesMax = 50

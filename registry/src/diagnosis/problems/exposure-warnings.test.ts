@@ -47,7 +47,13 @@ describe('ports on a public address', () => {
 
   it('include published databases', () => {
     report(publicDatabaseKind, 'blog-db-1:15432', { container: 'blog-db-1', hostPort: '15432', containerPort: '5432' })
-    assertMentions(warnings(), 'blog-db-1', /:15432:5432/)
+    assertMentions(warnings(), 'blog-db-1', '127.0.0.1:15432:5432')
+    matchSnapshot(warnings())
+  })
+
+  it("include a database in the host's network", () => {
+    const facts = { container: 'cache', hostPort: '6379', containerPort: '6379', network: 'host' }
+    report(publicDatabaseKind, 'cache:6379', facts)
     matchSnapshot(warnings())
   })
 })

@@ -3,6 +3,7 @@
  * neither the headline nor the exit status of `registry status`, and send no notification.
  */
 import { publicApiKind, publicDatabaseKind } from '../../api/notices.ts'
+import { publicDatabaseAdvice, publicDatabaseIdPrefix, publicDatabaseTitle } from '../../api/plugin/public-databases.ts'
 import { shortened } from '../../lib/counts.ts'
 import { isPublicAddress } from '../../lib/ip.ts'
 import type { ClusterApi, ClusterState, HostState } from '../cluster-state.ts'
@@ -56,13 +57,16 @@ function publicCluster(api: SecurityApi, { hosts, isStillOpen }: ClusterState): 
 function publicDatabases({ node, notices }: HostState): Problem[] {
   return notices
     .filter(({ kind }) => kind === publicDatabaseKind)
-    .map(({ subject, facts: { container, hostPort, containerPort } }) => ({
-      id: `${publicDatabaseKind}/${hostAddress(node.name)}/${subject}`,
-      topic: 'access',
-      tone: 'warn',
-      host: node.name,
-      title: `${container} on ${node.name} publishes the database port ${hostPort} on a public address`,
-      detail: phrase`Docker's published ports bypass ufw. To accept only connections from the cluster and its devices, publish the port on the host's tunnel address: ${code(`${node.address}:${hostPort}:${containerPort}`)}.`,
-      next: { address: hostAddress(node.name), label: 'View host', command: 'docker ps', on: node.name },
-    }))
+    .map(({ facts: { container = '', hostPort = '', containerPort, network } }) => {
+      const database = { hostPort, containerPort: Number(containerPort), usesHostNetwork: network === 'host' }
+      return {
+        id: publicDatabaseIdPrefix(node.name, container) + hostPort,
+        topic: 'access',
+        tone: 'warn',
+        host: node.name,
+        title: publicDatabaseTitle(container, node.name, database),
+        detail: publicDatabaseAdvice(database, code),
+        next: { address: hostAddress(node.name), label: 'View host', command: 'docker ps', on: node.name },
+      }
+    })
 }
