@@ -68,6 +68,8 @@ export class ProxyBench {
   readonly log: string[] = []
   /** The calls that would copy or remove files. */
   readonly fileCalls: string[] = []
+  /** Replaces the private addresses at which the user reaches the hosts. */
+  addresses: Record<string, string> = {}
   /** The hosts that have left the cluster. */
   formerHosts: string[] = []
   /** Runs while a host examines paths. */
@@ -104,7 +106,11 @@ export class ProxyBench {
   cluster() {
     const hosts = new Hosts(
       this.engines
-        .map((each, at) => ({ name: each.name, address: `10.0.0.${at + 1}`, engine: each.engine(this.usesSockets) }))
+        .map((each, at) => ({
+          name: each.name,
+          address: this.addresses[each.name] ?? `10.0.0.${at + 1}`,
+          engine: each.engine(this.usesSockets),
+        }))
         .filter(({ name }) => !this.formerHosts.includes(name)),
     )
     const log = (line: string) => void this.log.push(line)

@@ -11,6 +11,8 @@ const schema = z.object({
   /** Covers the definition, and the hashes that Compose has given to its containers. */
   configuration: z.string(),
   warnings: z.array(z.string()),
+  /** The part of `warnings` that `warnOfDangers` has found. */
+  dangers: z.array(z.string()),
 })
 
 type LastUp = z.infer<typeof schema>
@@ -28,7 +30,7 @@ export function readLastUp(environment: NodeJS.ProcessEnv, place: Place): LastUp
   try {
     return schema.parse(parseJsonText(readFileSync(fileOf(environment, place), 'utf8')))
   } catch {
-    return { fingerprints: {}, configuration: '', warnings: [] }
+    return { fingerprints: {}, configuration: '', warnings: [], dangers: [] }
   }
 }
 

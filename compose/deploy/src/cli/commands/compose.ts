@@ -16,6 +16,7 @@ import { containersOf } from '../../operations/projects/project-state.ts'
 import type { ProxyContext } from '../../proxy/call.ts'
 import { runDocker } from '../../proxy/docker-cli.ts'
 import { createProxy, type DockerProxy } from '../../proxy/proxy.ts'
+import { warnOfDangers } from '../warnings/dangers.ts'
 import { type ComposeArguments, creatingCommands, isSet, parseComposeArguments } from './compose-arguments.ts'
 import { recordModes, warnOfFormerData, warnOfUncoveredData } from './data-warnings.ts'
 import { type LocalProject, readInput, readLocalProject } from './local-project.ts'
@@ -177,6 +178,7 @@ export async function changeProject(
       deployment.retention.note(local, 'deployed')
       warnOfUncoveredData(deployment, local)
       await warnOfFormerData(context, deployment, local, before)
+      await warnOfDangers(context, deployment, local)
     })
   return runAttached(proxy, parsed, outcome.preparation, () => runCompose(outcome.scales), warnOfData)
 }

@@ -36,6 +36,7 @@ import {
 } from '../../resources/images/project-images.ts'
 import { type Resources, resourcesOf } from '../../resources/resources.ts'
 import { UsageError } from '../command-line.ts'
+import { publicDatabaseWarnings } from '../warnings/public-databases.ts'
 import { backupTables, plannedBackups } from './backups/backup-table.ts'
 import { parseComposeArguments } from './compose-arguments.ts'
 import { dataTables, plannedData } from './data-table.ts'
@@ -171,6 +172,7 @@ export async function previewProject(resources: Resources, local: LocalProject):
       ...failoverWarnings(state, local, standbys),
       ...clientAddressWarnings(local, state.containers),
       ...dataWarnings,
+      ...(await publicDatabaseWarnings(resources, local, (name) => Object.values(services[name]?.replicas ?? {}))),
       ...(await shareWarnings(planner, local, standbys, services)),
     ],
     errors,

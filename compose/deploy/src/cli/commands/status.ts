@@ -1,4 +1,4 @@
-/** `docker rollcall status`: the answers of the web UI's overview, the warnings about data, and the problems. Needs no quorum. */
+/** `docker rollcall status`: the answers of the web UI's overview, the warnings, and the problems. Needs no quorum. */
 import { print } from 'registrator/print'
 import type { Client } from 'registry/client'
 import { oneLine, withEscapedControls } from 'registry/one-line'
@@ -10,6 +10,7 @@ import { messageOf, PluginError } from '../../model/errors.ts'
 import { resourcesOf } from '../../resources/resources.ts'
 import { tokenAdvice } from '../access/deploy-token.ts'
 import { parseOperands, UsageError } from '../command-line.ts'
+import { statusWarnings } from '../warnings/status-warnings.ts'
 import { type DataWarning, dataWarnings } from './data-warnings.ts'
 import { table } from './tables.ts'
 
@@ -41,13 +42,10 @@ export async function status(
     log(`Warning: cannot look for data that was left behind or has no backup: ${oneLine(messageOf(error))}`)
     return []
   })
+  const Warnings = await statusWarnings(opened, cluster.Warnings ?? [], { projects, project })
+  const warnings = { ...(Warnings.length > 0 && { Warnings }), ...(DataWarnings.length > 0 && { DataWarnings }) }
   const Recovery = report.Overview && recoveryPromise(report.Overview)
-  if (format === 'json')
-    print(
-      withEscapedControls(
-        JSON.stringify({ ...report, Recovery, ...(DataWarnings.length > 0 && { DataWarnings }) }, null, 2),
-      ),
-    )
+  if (format === 'json') print(withEscapedControls(JSON.stringify({ ...report, Recovery, ...warnings }, null, 2)))
   else {
     const paragraphs = [
       [report.Headline],
@@ -56,6 +54,7 @@ export async function status(
         : overviewLines(cluster, { project: name }),
       (project ? serviceTable(project) : projectTable(report.Projects)).split('\n'),
       DataWarnings.map(({ Project, Text }) => `Warning: in ${Project}, ${Text}`),
+      ...Warnings.map((warning) => problemText({ ...warning, Title: `Warning: ${warning.Title}` })),
       ...report.Problems.map(problemText),
     ]
     print(paragraphs.flatMap((lines) => lines.map(oneLine).join('\n') || []).join('\n\n'))

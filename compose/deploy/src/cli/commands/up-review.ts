@@ -26,10 +26,12 @@ export interface UpReview {
   snapshot: ProjectSnapshot
   /** The warnings of the last `up` that hold as long as nothing is pending. */
   warnings: string[]
+  /** The part of `warnings` that holds as long as no revision is pending, and that costs requests to find. */
+  dangers: string[]
   /** Makes all work pending until `remember` succeeds. */
   forget(): void
   /** Call under the project's lock, when all work has succeeded. */
-  remember(warnings: string[]): Promise<void>
+  remember(warnings: string[], dangers: string[]): Promise<void>
 }
 
 /** Reads the cluster while Compose resolves the project. Changes nothing. */
@@ -49,7 +51,7 @@ export async function reviewUp(
   const place = { project: local.project.name, hosts: resources.hosts.all.map(({ address }) => address) }
   const last = readLastUp(process.env, place)
   const pending = pendingWork(request, snapshot, last.fingerprints)
-  const remember = async (warnings: string[]): Promise<void> => {
+  const remember = async (warnings: string[], dangers: string[]): Promise<void> => {
     // Starting a container changes no fingerprint.
     if (!pending.revision && !pending.backups && !pending.standbys) return saveLastUp(process.env, place, last)
     const after = await snapshotOf(resources, await readCluster(resources), request)
@@ -64,9 +66,10 @@ export async function reviewUp(
       hashOf(after.images) === hashOf(snapshot.images) || runsCurrentImages(resources, request),
     ])
     if (snapshot.isComplete && after.isComplete && checks.every(Boolean))
-      saveLastUp(process.env, place, { fingerprints: fingerprintsOf(request, after), configuration, warnings })
+      saveLastUp(process.env, place, { fingerprints: fingerprintsOf(request, after), configuration, warnings, dangers })
   }
-  return { pending, snapshot, warnings: last.warnings, remember, forget: () => removeLastUp(process.env, place) }
+  const { warnings, dangers } = last
+  return { pending, snapshot, warnings, dangers, remember, forget: () => removeLastUp(process.env, place) }
 }
 
 function requestOf(local: LocalProject, parsed: ComposeArguments, pluginVersion: string): UpRequest {

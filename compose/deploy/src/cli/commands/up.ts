@@ -14,6 +14,7 @@ import { unknownSummary } from '../../proxy/container-directory.ts'
 import { readDeployKeys } from '../../store/deploy-keys.ts'
 import { newSites } from '../sites/new-sites.ts'
 import { checkSites } from '../sites/site-check.ts'
+import { warnOfDangers } from '../warnings/dangers.ts'
 import { type ComposeArguments, isSet } from './compose-arguments.ts'
 import { recordModes, warnOfFormerData, warnOfUncoveredData } from './data-warnings.ts'
 import type { LocalProject } from './local-project.ts'
@@ -77,6 +78,7 @@ async function apply(command: UpCommand, deployment: Deployment): Promise<Applie
   await recordContainers(command, deployment, result, pending)
   // A service may have failed because it has lost its data.
   await warnOfFormerData(context, deployment, local, before)
+  await warnOfDangers(context, deployment, local, pending?.revision === false ? command.review?.dangers : undefined)
   return { deployment, status: result.status, before }
 }
 
@@ -161,7 +163,7 @@ async function recordContainers(
     ]
     // Any other warning may be about work that the next `up` has to repeat.
     if ([...context.warnings].every((warning) => lasting.includes(warning)))
-      await review.remember([...new Set(lasting)])
+      await review.remember([...new Set(lasting)], deployment.dangers)
   }
 }
 

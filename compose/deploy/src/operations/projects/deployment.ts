@@ -72,6 +72,8 @@ export class Deployment extends LockedProject {
   readonly stoppedServices = new Set<string>()
   /** After `end`: the services that may lack their backups or their standby, unless a warning has said so. */
   unprotectedServices: string[] = []
+  /** The lasting warnings that an `up` without changes repeats instead of asking the hosts. */
+  dangers: string[] = []
   /** The project of a successful `up`. */
   deployedProject: ComposeProject | undefined
   /** Runs under the lock, if `end` has set up everything. */

@@ -1,0 +1,25 @@
+/** The warnings of `up` about what works on a laptop, but is dangerous or fails on a server. */
+import type { Deployment } from '../../operations/projects/deployment.ts'
+import { containersOf } from '../../operations/projects/project-state.ts'
+import type { Resources } from '../../resources/resources.ts'
+import type { LocalProject } from '../commands/local-project.ts'
+import { publicDatabaseWarnings } from './public-databases.ts'
+
+/**
+ * Call when the containers have been observed. Never fails.
+ * @param known the warnings of the last `up`, if nothing has changed since
+ */
+export async function warnOfDangers(
+  resources: Resources,
+  deployment: Deployment,
+  local: LocalProject,
+  known?: string[],
+): Promise<void> {
+  deployment.dangers = known ?? (await findDangers(resources, deployment, local))
+  for (const warning of deployment.dangers) deployment.warnEachTime(warning)
+}
+
+async function findDangers(resources: Resources, { state }: Deployment, local: LocalProject): Promise<string[]> {
+  const hostsOf = (service: string): string[] => containersOf(state, service).map(({ host }) => host)
+  return publicDatabaseWarnings(resources, local, hostsOf)
+}
