@@ -73,7 +73,7 @@ export interface ServiceRevision {
   mounts: KeptMount[]
   /** Undefined if the containers are older than the project's revisions. */
   definition?: ServiceDefinition | undefined
-  /** ROLLCALL_ROLLING was set. */
+  /** `x-rollcall.rolling` or ROLLCALL_ROLLING asked for rolling updates. */
   isRolling?: boolean | undefined
 }
 

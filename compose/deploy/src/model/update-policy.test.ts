@@ -21,6 +21,17 @@ describe('the update policy', () => {
     assert.deepEqual(Object.keys(policiesOf(services)), ['web', 'worker'])
   })
 
+  it('lets no containers share their data because x-rollcall has only the key rolling', () => {
+    const services = { db: { volumes: [volume], deploy: { update_config: { order: 'start-first' } } } }
+    const orderWith = (settings: object) => {
+      const project = { name: 'shop', services, 'x-rollcall': settings }
+      return updatePolicies({ project, directory: '/srv/shop', isRolling: true, anonymousVolumes: [] }).db?.order
+    }
+    assert.equal(orderWith({ rolling: true }), 'stop-first')
+    assert.equal(orderWith({ rolling: true, failover: true }), 'start-first')
+    assert.equal(orderWith({}), 'start-first')
+  })
+
   it('reads the pace', () => {
     const { web } = policiesOf({
       web: { deploy: { update_config: { parallelism: 0, delay: '1m30s', monitor: '0s' } } },

@@ -26,7 +26,7 @@ export interface UpdatePolicy {
 interface PolicyInput {
   project: ComposeProject
   directory: string
-  /** ROLLCALL_ROLLING is set. */
+  /** `x-rollcall.rolling` or ROLLCALL_ROLLING asks for rolling updates of all services. */
   isRolling: boolean
   /** The services whose containers have anonymous volumes. */
   anonymousVolumes: readonly string[]
@@ -46,7 +46,7 @@ export function updatePolicies(input: PolicyInput): Record<string, UpdatePolicy>
     const written = mounts.find((mount) => mount.service === name && mount.isWritable)
     // The containers then share their data as replicas do, and a failed successor is rolled back.
     const mayOverlap =
-      order === 'start-first' && written !== undefined && settingsKey in project && !exclusionOf(service)
+      order === 'start-first' && written !== undefined && allowsSharedWrites(project) && !exclusionOf(service)
     const data = mayOverlap
       ? undefined
       : written
@@ -76,6 +76,10 @@ export function mayRollBack({ hasData, failureAction }: UpdatePolicy, isSuccesso
   // A container that runs but is not ready may be converting its data.
   return !hasData || (failureAction === undefined ? !isSuccessorRunning : failureAction === 'rollback')
 }
+
+/** Whether the project has `x-rollcall`. The key `rolling` alone does not count, because that key only stands for ROLLCALL_ROLLING. */
+const allowsSharedWrites = (project: ComposeProject): boolean =>
+  settingsKey in project && Object.keys(project[settingsKey] ?? {}).join() !== 'rolling'
 
 /** Why two containers of the service cannot run on one host. */
 function exclusionOf(service: ComposeService): string | undefined {

@@ -122,7 +122,7 @@ export class Deployments {
     return model
   }
 
-  /** Whether ROLLCALL_ROLLING is set for a container's project. */
+  /** Whether a container's project asks for rolling updates of all services. */
   async asksForRolling(identity: ComposeIdentity): Promise<boolean> {
     return (await this.modelOf(identity))?.isRolling === true
   }

@@ -99,14 +99,14 @@ export function modelWith(
   if (platform) for (const service of Object.values(project.services)) service.platform ??= platform
   if (variables.ROLLCALL_BACKUPS)
     throw new Refusal('ROLLCALL_BACKUPS is not a variable of Rollcall. Use ROLLCALL_BACKUP')
-  const { backup, failover } = settingsOf(project)
+  const { backup, failover, isRolling = false } = settingsOf(project)
   const defaultBackup = checkedDefault(backup ?? (failover ? failoverBackups.withoutMirror : variables.ROLLCALL_BACKUP))
   return {
     project,
     directory,
     defaultBackup,
     defaultFailover: isOn('ROLLCALL_FAILOVER') || undefined,
-    isRolling: isOn('ROLLCALL_ROLLING'),
+    isRolling: variables.ROLLCALL_ROLLING === undefined ? isRolling : isOn('ROLLCALL_ROLLING'),
     removesFiles: isOn('ROLLCALL_REMOVE_FILES'),
   }
 }

@@ -83,6 +83,13 @@ for (const release of ['2', 'newest'])
       assert.deepEqual([isRolling, project.services.db?.platform], [true, 'linux/arm64'])
     })
 
+    it('has x-rollcall.rolling from the override file, unless .env says otherwise', async () => {
+      put(folder, { 'compose.override.yaml': 'x-rollcall: {rolling: true}' })
+      assert.equal((await read('up')).isRolling, true)
+      put(folder, { '.env': 'ROLLCALL_ROLLING=0' })
+      assert.equal((await read('up')).isRolling, false)
+    })
+
     it('has the directory of COMPOSE_FILE, and the variables of both directories', async () => {
       put(folder, {
         '.env': '\ufeffCOMPOSE_FILE=prod/a.yml\nROLLCALL_ROLLING=1',

@@ -25,6 +25,8 @@ interface ProjectSettings {
   keepFor?: Millis | undefined
   /** Set by `prune-images`: the bytes of build cache that `up` leaves. */
   cleanup?: { buildCacheMax: number } | undefined
+  /** Set by `rolling`. ROLLCALL_ROLLING overrides the key. */
+  isRolling?: true
   /** A mistake would leave the project without protection. */
   faults: string[]
 }
@@ -43,6 +45,7 @@ const keys = [
   'max-data-loss',
   'mirror-interval',
   'data',
+  'rolling',
   'prune-images',
   'max-build-cache',
 ]
@@ -95,6 +98,7 @@ export function settingsOf(project: ComposeProject): ProjectSettings {
     )
   for (const key of failoverKeys.filter((each) => values.has(each) && !values.has('failover')))
     faults.push(`${settingsKey}.${key} has no effect without failover. Add:\n  ${settingsKey}:\n    failover: true`)
+  const isRolling = read('rolling', (text) => typedTruth(text).value, 'expected true or false')
   const prunesImages = read('prune-images', (text) => typedTruth(text).value, 'expected true or false')
   const buildCacheMax = read('max-build-cache', sizeIn, 'expected a size in MB or GB, such as 5GB') ?? defaultBuildCache
   if (values.has('max-build-cache') && !values.has('prune-images'))
@@ -106,6 +110,7 @@ export function settingsOf(project: ComposeProject): ProjectSettings {
     failover: isOn ? { takeoverAfter, lossMax, ...(mirrorInterval && { mirrorInterval }) } : undefined,
     backup,
     ...(keepFor && { keepFor }),
+    ...(isRolling && { isRolling }),
     faults,
   }
 }

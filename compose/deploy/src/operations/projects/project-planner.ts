@@ -40,7 +40,7 @@ export interface ProjectModel {
   isOneOff?: boolean
   /** The result of `commitOf` when the project was read. */
   commit?: string | undefined
-  /** ROLLCALL_ROLLING is set. */
+  /** From ROLLCALL_ROLLING, or else from `x-rollcall.rolling`. */
   isRolling?: boolean
   /** ROLLCALL_REMOVE_FILES is set. */
   removesFiles?: boolean | undefined
