@@ -117,7 +117,12 @@ export const testRows: readonly TestRow[] = [
   ['registry/test/processes/{tls,command-line,backups,stop}', 'ci', 'agents', 20],
   ['registry/test/sim/{agents,durability}', 'ci', 'consensus', 60],
   ['registry/test/sim/agent-{network-peers,suspected-hosts}', 'ci', 'agents'],
-  ['compose/deploy/test/slow/{compose-model,fence,nft,released-backups,released-installation}', 'ci', 'deploy', 20],
+  [
+    'compose/deploy/test/slow/{compose-model,fence,nft,released-backups,released-installation,site-override}',
+    'ci',
+    'deploy',
+    20,
+  ],
   ['registrator/test/{entry-hooks,names,traefik}', 'ci', 'registrator'],
   ['test/packages/release', 'ci', 'packages'],
   ['test/scripts/{cluster,leave,upgrade}', 'ci', 'install', 25],

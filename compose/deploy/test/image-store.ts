@@ -12,6 +12,9 @@ interface Image {
 /** The name under which each image was published, by its ID and by its digest. */
 export const publishedNames = new Map<string, string>()
 
+/** The ports that a published image exposes. Other images expose none. */
+const exposedPorts: Record<string, object> = { 'gitea:1': { '22/tcp': {}, '3000/tcp': {} } }
+
 const missing: Reply = [404, { message: 'No such image' }]
 const progress = (stream: string): Reply => [200, streamOf(`${JSON.stringify({ stream })}\n`)]
 
@@ -48,7 +51,8 @@ export class ImageStore {
     const image = this.find(name)
     if (image === undefined) return missing
     if (action === 'tag') return [201, this.#tag(image, `${query.get('repo')}:${query.get('tag')}`)]
-    if (action) return [200, { ...image, Architecture: 'amd64', Size: 1, RootFS: { Layers: [image.Id] }, Config: {} }]
+    const Config = { ExposedPorts: exposedPorts[publishedNames.get(image.Id) ?? ''] }
+    if (action) return [200, { ...image, Architecture: 'amd64', Size: 1, RootFS: { Layers: [image.Id] }, Config }]
     const remainingTags = image.RepoTags.filter((tag) => tag !== name && name !== image.Id)
     if (remainingTags.length > 0) image.RepoTags = remainingTags
     else if (this.#isUsed(image)) return [409, { message: 'a container is using the image' }]

@@ -1,15 +1,11 @@
 /** What the plugin learns from real releases of Compose about a command line. Needs no engine. */
 import assert from 'node:assert/strict'
 import { execFileSync, spawn } from 'node:child_process'
-import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
-import { homedir, tmpdir } from 'node:os'
+import { homedir } from 'node:os'
 import { join } from 'node:path'
-import { root } from '../../../../test/architecture/source.ts'
-import { parseComposeArguments } from '../../src/cli/commands/compose-arguments.ts'
-import { readLocalProject } from '../../src/cli/commands/local-project.ts'
-import { withoutPipes } from '../../src/cli/commands/piped-files.ts'
 import { dataSettingsOf } from '../../src/model/data-settings.ts'
 import { put } from '../file-site.ts'
+import { composeReleases, readCommand as read, useComposeFolder } from './compose-folder.ts'
 
 const file = (services: Record<string, object>) =>
   JSON.stringify({
@@ -22,30 +18,18 @@ const shop = file({
   debug: { profiles: ['tools'] },
 })
 
-for (const release of ['2', 'newest'])
+for (const release of composeReleases)
   describe(`the project of a command, with Compose ${release}`, () => {
-    const start = process.cwd()
-    let compose: string
     let folder: string
-    const read = async (line: string) =>
-      readLocalProject(parseComposeArguments(await withoutPipes(line.split(' '))), undefined)
     const selected = async (line: string) => (await read(line)).services.sort().join(' ')
 
-    before(() => {
-      compose = execFileSync(join(root, 'scripts/peer-compose.sh'), [release], { encoding: 'utf8' }).trim()
-    })
+    useComposeFolder(release)
     beforeEach(() => {
-      folder = realpathSync(mkdtempSync(join(tmpdir(), 'compose-model-')))
-      process.chdir(folder)
-      writeFileSync('docker', `#!/bin/sh\nshift\nexec '${compose}' "$@"\n`, { mode: 0o755 })
-      process.env.DOCKER_CLI_PLUGIN_ORIGINAL_CLI_COMMAND = join(folder, 'docker')
+      folder = process.cwd()
       put(folder, { 'compose.yaml': shop })
     })
     afterEach(() => {
-      process.chdir(start)
-      delete process.env.DOCKER_CLI_PLUGIN_ORIGINAL_CLI_COMMAND
       delete process.env.COMPOSE_ENV_FILES
-      rmSync(folder, { recursive: true })
     })
 
     for (const [line, expected] of Object.entries({
@@ -153,7 +137,7 @@ for (const release of ['2', 'newest'])
 
     it('may lack the env_file of a service that is not selected', async () => {
       // Compose 2.26 itself needs the files of all enabled services.
-      const isLazy = execFileSync(compose, ['config', '--help']).includes('--no-env-resolution')
+      const isLazy = execFileSync('./docker', ['compose', 'config', '--help']).includes('--no-env-resolution')
       const reports = { env_file: 'missing.env', profiles: isLazy ? [] : ['reports'] }
       put(folder, { 'compose.yaml': file({ web: { profiles: ['site'] }, reports }) })
       assert.equal(await selected('up web'), 'web')

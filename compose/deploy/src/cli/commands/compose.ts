@@ -11,11 +11,10 @@ import type { Cluster } from '../../engine/cluster.ts'
 import { discardBackups } from '../../model/backups/removed-backups.ts'
 import { messageOf, Refusal } from '../../model/errors.ts'
 import { hasSchedule } from '../../model/jobs/job-labels.ts'
-import type { HostContainer } from '../../model/observed-record.ts'
-import { containersOf } from '../../operations/projects/project-state.ts'
 import type { ProxyContext } from '../../proxy/call.ts'
 import { runDocker } from '../../proxy/docker-cli.ts'
 import { createProxy, type DockerProxy } from '../../proxy/proxy.ts'
+import { adviseAfterUp, type FormerProject, formerProjectOf } from '../sites/site-advice.ts'
 import { warnOfDangers } from '../warnings/dangers.ts'
 import { type ComposeArguments, creatingCommands, isSet, parseComposeArguments } from './compose-arguments.ts'
 import { recordModes, warnOfFormerData, warnOfUncoveredData } from './data-warnings.ts'
@@ -151,9 +150,9 @@ export async function changeProject(
     throw new Refusal(
       `"up" cannot attach to ${job}, which runs only on its schedule. Add -d, or name only other services.`,
     )
-  let before: HostContainer[] = []
+  let former: FormerProject = { containers: [], isNew: false }
   const outcome = await deployments.change(local.project.name, async (deployment) => {
-    before = containersOf(deployment.state)
+    former = formerProjectOf(deployment.state)
     await requireChangeable(context, deployment, local, parsed)
     if (command === 'down' && parsed.operands.length === 0) deployment.revisions.noteRemoval()
     if (command === 'down' || command === 'stop') await deployment.jobs.stopRuns(local.services, command === 'down')
@@ -177,8 +176,9 @@ export async function changeProject(
       recordModes(deployment, local)
       deployment.retention.note(local, 'deployed')
       warnOfUncoveredData(deployment, local)
-      await warnOfFormerData(context, deployment, local, before)
+      await warnOfFormerData(context, deployment, local, former.containers)
       await warnOfDangers(context, deployment, local)
+      await adviseAfterUp(context, deployment, local, former)
     })
   return runAttached(proxy, parsed, outcome.preparation, () => runCompose(outcome.scales), warnOfData)
 }
@@ -217,10 +217,11 @@ async function dryRun(
   local: LocalProject,
   run: RunCompose,
 ): Promise<number> {
-  const { table, warnings, errors } = await previewProject(context, local)
+  const { table, warnings, errors, siteAdvice } = await previewProject(context, local)
   if (errors.length > 0) throw new Refusal(errors.join('\n'))
   for (const warning of warnings) context.log(`Warning: ${warning}`)
   const status = await run(scaleOptions(parsed, local))
   if (status === 0) print(`\n${table}`)
+  if (status === 0 && parsed.command === 'up' && siteAdvice) context.log(`\n${siteAdvice}`)
   return status
 }

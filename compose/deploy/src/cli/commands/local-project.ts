@@ -16,9 +16,11 @@ export interface LocalProject extends ProjectModel {
   services: string[]
   isRolling: boolean
   removesOrphans: boolean
+  /** The absolute paths of the Compose files. Undefined if Compose finds the files by their default names. */
+  listedFiles?: { paths: string[]; source: 'options' | 'COMPOSE_FILE' } | undefined
 }
 
-const fileNames = ['compose.yaml', 'compose.yml', 'docker-compose.yaml', 'docker-compose.yml']
+export const composeFileNames = ['compose.yaml', 'compose.yml', 'docker-compose.yaml', 'docker-compose.yml']
 
 /** The standard input if the command line has `-f -`. Compose runs more than once, and each run needs the text. */
 export const readInput = async ({ options }: ComposeArguments): Promise<string | undefined> =>
@@ -40,11 +42,11 @@ export async function readLocalProject(parsed: ComposeArguments, input: string |
     const implied = files.length === 0 ? directoryWithFile(current) : file && dirname(file)
     const directory = resolve(current, givenDirectory ?? implied ?? '')
     const second = first && directory === start ? first : await readVariables(directory, environmentFiles)
-    return { directory, variables: { ...second, ...first } }
+    return { directory, files, variables: { ...second, ...first } }
   }
   const named = parsed.operands.map((word) => word.replace(/=.*/, ''))
   const located = locate()
-  const [{ directory, variables }, commit, project] = await Promise.all([
+  const [{ directory, files, variables }, commit, project] = await Promise.all([
     located,
     located.then(({ directory }) => commitOf(directory)),
     readProject(
@@ -63,9 +65,11 @@ export async function readLocalProject(parsed: ComposeArguments, input: string |
     const service = project.services[name]
     if (service !== undefined) setReplicaCount(service, count)
   }
+  const paths = files.map((file) => resolve(current, file))
   return {
     ...modelWith(project, directory, variables),
     commit,
+    listedFiles: paths.length > 0 ? { paths, source: givenFiles ? 'options' : 'COMPOSE_FILE' } : undefined,
     services: await affectedServices(parsed, project, named, input),
     removesOrphans:
       isSet(parsed, 'remove-orphans') || typedTruth(variables.COMPOSE_REMOVE_ORPHANS ?? '0').value === true,
@@ -100,6 +104,6 @@ async function affectedServices(
 }
 
 function directoryWithFile(directory: string): string | undefined {
-  if (fileNames.some((name) => existsSync(join(directory, name)))) return directory
+  if (composeFileNames.some((name) => existsSync(join(directory, name)))) return directory
   return dirname(directory) === directory ? undefined : directoryWithFile(dirname(directory))
 }

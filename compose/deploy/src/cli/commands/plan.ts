@@ -36,6 +36,7 @@ import {
 } from '../../resources/images/project-images.ts'
 import { type Resources, resourcesOf } from '../../resources/resources.ts'
 import { UsageError } from '../command-line.ts'
+import { missingSiteAdvice, siteWarnings } from '../sites/site-advice.ts'
 import { publicDatabaseWarnings } from '../warnings/public-databases.ts'
 import { backupTables, plannedBackups } from './backups/backup-table.ts'
 import { parseComposeArguments } from './compose-arguments.ts'
@@ -110,6 +111,7 @@ export async function plan(cluster: Cluster, args: string[], resources = resourc
   }
   for (const warning of warnings) cluster.log(`Warning: ${warning}`)
   for (const error of errors) cluster.log(`Error: ${error}`)
+  if (placement.siteAdvice) cluster.log(`\n${placement.siteAdvice}`)
   return errors.length > 0 ? 1 : 0
 }
 
@@ -123,6 +125,8 @@ interface PlacementPreview {
   modes: ModeChange[]
   warnings: string[]
   errors: string[]
+  /** The override for a project without a site. */
+  siteAdvice: string | undefined
 }
 
 /** The plan for the services that the command may change, and the reasons why the command would be refused. */
@@ -174,8 +178,10 @@ export async function previewProject(resources: Resources, local: LocalProject):
       ...dataWarnings,
       ...(await publicDatabaseWarnings(resources, local, (name) => Object.values(services[name]?.replicas ?? {}))),
       ...(await shareWarnings(planner, local, standbys, services)),
+      ...(await siteWarnings(resources, { planner, state }, local)),
     ],
     errors,
+    siteAdvice: await missingSiteAdvice(resources, { planner, state }, local),
   }
 }
 

@@ -20,6 +20,7 @@ import { modeWarnings } from '../../operations/projects/mode-warnings.ts'
 import type { ProjectWithRevisions } from '../../operations/revisions/project-revisions.ts'
 import type { ProxyContext } from '../../proxy/call.ts'
 import { isPerHostVolume } from '../../proxy/resource-routes.ts'
+import { refusedSiteAdvice } from '../sites/site-advice.ts'
 import { type ComposeArguments, creatingCommands, isSet, requestedScales } from './compose-arguments.ts'
 import type { LocalProject } from './local-project.ts'
 import { Preparation } from './preparation.ts'
@@ -75,7 +76,10 @@ async function checkedPlacement(
       !(await recovery.knowingJobs()).some(({ name }) => name === host)
     )
       obstacles.push(unableJobHost(service, host))
-  if (obstacles.length > 0) throw new Refusal(obstacles.join('\n'))
+  if (obstacles.length > 0) {
+    const advice = await refusedSiteAdvice(context, deployment, local)
+    throw new Refusal([...obstacles, ...(advice ? ['', advice] : [])].join('\n'))
+  }
   if (command !== 'up') return { placed, standbys }
   for (const warning of failoverWarnings(state, local, standbys)) deployment.warn(warning)
   for (const warning of clientAddressWarnings(local, state.containers)) deployment.warn(warning)

@@ -13,12 +13,8 @@ import { isFollowing } from '../../model/placement/following-ports.ts'
 import type { ServicePlacement } from '../../model/placement/placement-shapes.ts'
 import type { ServicePreview } from '../../model/service-changes.ts'
 import { describeChanges } from '../../model/service-changes.ts'
+import { isTlsPort, nonHttpPorts } from '../../model/sites/http-ports.ts'
 import type { UpdatePolicy } from '../../model/update-policy.ts'
-
-/** Well-known ports of other protocols than HTTP. */
-const nonHttpPorts = new Set([
-  21, 22, 25, 53, 143, 389, 465, 587, 993, 1433, 1883, 3306, 4222, 5432, 5672, 6379, 9092, 11211, 26379, 27017,
-])
 
 export function table(cells: readonly string[][]): string {
   const rows = cells.map((row) => row.map(oneLine))
@@ -89,7 +85,7 @@ function urlsOf({ Ports, Labels }: ContainerSummary, host: string, hostAddress: 
     if (!PublicPort || (sites.length > 0 && PublicPort >= ephemeralPortMin)) return []
     const isEverywhere = isFollowing(Labels, { port: PublicPort, protocol: Type })
     const address = isEverywhere || ['', '0.0.0.0', '::'].includes(IP) ? hostAddress : IP
-    const isTls = [PrivatePort, PublicPort].some((port) => port % 1000 === 443)
+    const isTls = [PrivatePort, PublicPort].some(isTlsPort)
     const scheme = Type !== 'tcp' || nonHttpPorts.has(PrivatePort) ? Type : isTls ? 'https' : 'http'
     const port = `${scheme}:${PublicPort}`.replace(/^(http:80|https:443)$|^\w+/, '')
     const note = isEverywhere ? ' (on every host)' : /^(127\.|::1$)/.test(IP) ? ` (only on ${host})` : ''

@@ -98,7 +98,13 @@ function definitionOf(local: LocalProject, pluginVersion: string): string {
     Object.values(all).map(({ environment = '' }) => env[environment]),
   )
   return hashOf([
-    { ...local, project: { ...project, warnings: undefined }, commit: undefined, removesOrphans: undefined },
+    {
+      ...local,
+      project: { ...project, warnings: undefined },
+      commit: undefined,
+      removesOrphans: undefined,
+      listedFiles: undefined,
+    },
     Object.entries(env)
       .filter(([name]) => name.startsWith('COMPOSE_'))
       .sort(),

@@ -13,6 +13,7 @@ import type { ProxyContext } from '../../proxy/call.ts'
 import { unknownSummary } from '../../proxy/container-directory.ts'
 import { readDeployKeys } from '../../store/deploy-keys.ts'
 import { newSites } from '../sites/new-sites.ts'
+import { adviseAfterUp, type FormerProject, formerProjectOf } from '../sites/site-advice.ts'
 import { checkSites } from '../sites/site-check.ts'
 import { warnOfDangers } from '../warnings/dangers.ts'
 import { type ComposeArguments, isSet } from './compose-arguments.ts'
@@ -43,8 +44,7 @@ interface ComposeResult extends PlacedProject {
 interface AppliedUp {
   deployment: Deployment
   status: number
-  /** The project's containers before the command. */
-  before: HostContainer[]
+  former: FormerProject
 }
 
 /** @returns the exit status */
@@ -52,7 +52,7 @@ export async function up(command: UpCommand): Promise<number> {
   const { context, local, review } = command
   if (review && pendingSteps(review.pending).length === 0) return reportUnchanged(command, review)
   review?.forget()
-  const { deployment, status, before } = await context.deployments.change(
+  const { deployment, status, former } = await context.deployments.change(
     local.project.name,
     (locked) => apply(command, locked),
     {
@@ -64,22 +64,23 @@ export async function up(command: UpCommand): Promise<number> {
   if (status !== 0) return status
   const { state } = deployment
   const finalStatus = reportResult(command, deployment)
-  await checkSites(context, newSites(local.project, before, containersOf(state)), state.otherContainers)
+  await adviseAfterUp(context, deployment, local, former)
+  await checkSites(context, newSites(local.project, former.containers, containersOf(state)), state.otherContainers)
   return finalStatus
 }
 
 async function apply(command: UpCommand, deployment: Deployment): Promise<AppliedUp> {
   const { context, parsed, local } = command
-  const before = containersOf(deployment.state)
+  const former = formerProjectOf(deployment.state)
   await requireChangeable(context, deployment, local, parsed)
   const [pending] = await Promise.all([skipFinishedWork(command, deployment), deployment.planner.survey()])
   const placed = await placeAndAnnounce(context, deployment, local, parsed)
   const result = await updateContainers(command, deployment, placed)
   await recordContainers(command, deployment, result, pending)
   // A service may have failed because it has lost its data.
-  await warnOfFormerData(context, deployment, local, before)
+  await warnOfFormerData(context, deployment, local, former.containers)
   await warnOfDangers(context, deployment, local, pending?.revision === false ? command.review?.dangers : undefined)
-  return { deployment, status: result.status, before }
+  return { deployment, status: result.status, former }
 }
 
 function reportUnchanged({ context: { log, hosts }, local }: UpCommand, { snapshot, warnings }: UpReview): number {

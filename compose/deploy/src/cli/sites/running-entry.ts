@@ -21,10 +21,8 @@ export async function findEntryPoint(
   ])
   // The catalog may still have the instance of an abandoned host.
   const instances = registered.filter(({ Node }) => hosts.all.some(({ name }) => name === Node))
-  const containersNamed = (name: string): Located<ContainerSummary>[] =>
-    containers.filter(({ value }) => value.Names.includes(`/${name}`))
   // A Traefik with the user's own file provider has no instance in the catalog.
-  const proxies = containersNamed(proxyContainer)
+  const proxies = proxiesAmong(containers)
   const names = union(
     instances.map(({ Node }) => Node),
     proxies.map(({ host }) => host.name),
@@ -37,7 +35,9 @@ export async function findEntryPoint(
     return { name, address: visitorAddress([...login, ...own]) }
   }
   // The last argument of this container is the provider's floating IP.
-  const held = containersNamed('rollcall-entry-address').map(({ value }) => value.Command?.split(' ').at(-1) ?? '')
+  const held = containersNamed(containers, 'rollcall-entry-address').map(
+    ({ value }) => value.Command?.split(' ').at(-1) ?? '',
+  )
   const shared = floating.map(({ ServiceMeta }) => ServiceMeta?.[floatingMeta.address] ?? '')
   return {
     hosts: await Promise.all(names.sort().map(locate)),
@@ -48,3 +48,10 @@ export async function findEntryPoint(
       proxies.some(({ value }) => value.Ports?.some(({ PublicPort }) => PublicPort === 443)),
   }
 }
+
+/** The containers of Rollcall's Traefik. Sends no request. */
+export const proxiesAmong = (containers: readonly Located<ContainerSummary>[]): Located<ContainerSummary>[] =>
+  containersNamed(containers, proxyContainer)
+
+const containersNamed = (containers: readonly Located<ContainerSummary>[], name: string): Located<ContainerSummary>[] =>
+  containers.filter(({ value }) => value.Names.includes(`/${name}`))

@@ -1,4 +1,5 @@
 /** Chooses a host for each container among the candidates of its group. Pure. */
+import { isHeldByTraefik, traefikPortRemedy } from '../sites/traefik-ports.ts'
 import { candidatesOf, causesOf, type Obstacle, previousHostsOf } from './candidates.ts'
 import { anchorOf, drainObstacleOf, isDrained, usesHardware } from './drained-hosts.ts'
 import { type Group, replicaCountOf } from './groups.ts'
@@ -218,11 +219,12 @@ function isBoundToHardware({ project }: PlacementInput, { services, requirements
 
 /** What prevents a unit from joining the residents of a host. `isOwn` if it is another replica of the same service. */
 export function obstacleOf(
-  { project, hosts }: PlacementInput,
+  input: PlacementInput,
   host: string,
   residents: readonly string[],
   { containers }: { containers: readonly { service: string }[] },
 ): (Obstacle & { isOwn: boolean }) | undefined {
+  const { project, hosts } = input
   const portsOf = (name: string): PublishedPort[] => fixedPortsOf(project.services[name], name)
   const foreign = hosts.find(({ name }) => name === host)?.usedPorts ?? []
   const present = [...residents]
@@ -239,6 +241,8 @@ export function obstacleOf(
           remedy: 'Publish another port.',
           isOwn: false,
         }
+      if (isHeldByTraefik(clash))
+        return { reason: `Traefik uses ${port} on ${host}`, remedy: traefikPortRemedy(input, service), isOwn: false }
       const isOwn = clash.container === service && !foreign.includes(clash)
       const [reason, remedy] = isOwn
         ? [

@@ -55,6 +55,7 @@ export interface ComposeService {
     update_config?: { order?: string; parallelism?: number; delay?: string; monitor?: string; failure_action?: string }
     resources?: { reservations?: { devices?: unknown[] } }
   }
+  expose?: string[]
   ports?: { target: number; published?: string; protocol?: string; host_ip?: string }[]
   volumes?: {
     type: string

@@ -1,4 +1,5 @@
 /** Decides on which host each container of a project runs. Pure. */
+import { displacementWarnings } from '../sites/traefik-ports.ts'
 import { assignHosts } from './assignment.ts'
 import { followingPortConflicts, nonForwardingHostWarnings } from './following-ports.ts'
 import { groupsOf } from './groups.ts'
@@ -29,7 +30,12 @@ export function placeProject(input: PlacementInput): Placement {
   return {
     services,
     conflicts: [...portConflicts, ...conflicts.filter((conflict) => !conflict.services.every(isExplained))],
-    warnings: [...moves, ...warningsOf(input, best.groups, services), ...nonForwardingHostWarnings(input)],
+    warnings: [
+      ...moves,
+      ...warningsOf(input, best.groups, services),
+      ...displacementWarnings(input, best.groups, services),
+      ...nonForwardingHostWarnings(input),
+    ],
   }
 }
 
