@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { Cluster, type Host, run, until } from '../../registry/test/processes/cluster.ts'
 import {
+  allMembers,
   canMove,
   canSpare,
   membership,
@@ -15,6 +16,15 @@ import {
   votes,
 } from '../../scripts/host/cluster.ts'
 import { joinAddresses } from '../../scripts/installer/join/tunnel.ts'
+import type {
+  AnswerTo,
+  ArgumentsOf,
+  Ask,
+  Question,
+  QuorumChange,
+  Verdict,
+} from '../../scripts/installer/lib/questions.ts'
+import { TurnLock } from '../../scripts/installer/lib/turn-lock.ts'
 import { root } from '../architecture/source.ts'
 import { byEffort } from '../effort.ts'
 import { assertMentions } from '../mentions.ts'
@@ -24,73 +34,76 @@ import { matchSnapshot } from '../snapshot.ts'
 import { agentEnvironment } from './agent/exec-server.ts'
 import { installerCall } from './installer-process.ts'
 
-const [yes, no, noAnswer] = [0, 20, 21]
+const ok = { ok: true }
+const obstacleOf = (verdict: Verdict): string => (verdict.ok ? assert.fail('expected a refusal') : verdict.obstacle)
+const textOf = (change: QuorumChange): string => (change.ok ? change.effect : change.obstacle)
 
 /** A letter for each of host1, host2 and so on: `v` is a healthy voter, `x` an unhealthy voter, and `n` has no vote. */
 const servers = (letters: string) =>
   [...letters].map((each, index) => ({ Name: `host${index + 1}`, Voter: each !== 'n', Healthy: each !== 'x' }))
 
-/** Runs `askCluster`. Returns the answer as a status and a text, or the status and the output of a failure. */
-async function ask(
-  address: string,
-  args: string[],
-  environment: Record<string, string> = {},
-): Promise<[number | null, string]> {
-  const question = `const { yes, no, text } = await askCluster('c1', args); process.stdout.write(text); process.exitCode = yes ? ${yes} : no ? ${no} : ${noAnswer}`
-  const script = `${installerCall('host/agent', question, environment.INSTALLER)} "$@"`
-  const { code, output } = await run(['-c', script, 'test.sh', ...args], 'bash', {
+/** Runs `askCluster`, which prints the answer as JSON. */
+function runQuestion(address: string, question: Question, args: object, environment: Record<string, string> = {}) {
+  const code = `console.log(JSON.stringify({ answer: await askCluster('c1', args[0], JSON.parse(args[1])) }))`
+  const script = `${installerCall('host/agent', code, environment.INSTALLER)} "$@"`
+  return run(['-c', script, 'test.sh', question, JSON.stringify(args)], 'bash', {
     PATH: `${dirname(join(import.meta.dirname, 'agent/docker'))}:${process.env.PATH}`,
     STAND_IN_AGENT: `${address}:8500`,
     ...environment,
   })
-  return [code, output]
+}
+
+async function ask<Q extends Question>(
+  address: string,
+  question: Q,
+  args: ArgumentsOf<Q>,
+  environment: Record<string, string> = {},
+): Promise<AnswerTo<Q> | undefined> {
+  const { code, output } = await runQuestion(address, question, args, environment)
+  assert.equal(code, 0, output)
+  return JSON.parse(output).answer
 }
 
 describe('the decisions of the installer', () => {
   it('spares a voter only if the cluster tolerates a failure', () => {
-    assert.deepEqual(canSpare({ FailureTolerance: 1, Servers: servers('vvv') }, 'host1'), [yes])
-    assert.deepEqual(canSpare({ FailureTolerance: 0, Servers: servers('nvvx') }, 'host1'), [yes])
-    const [status, obstacle = ''] = canSpare({ FailureTolerance: 0, Servers: servers('vvvxx') }, 'host1')
-    assert.equal(status, no)
+    assert.deepEqual(canSpare({ FailureTolerance: 1, Servers: servers('vvv') }, 'host1'), ok)
+    assert.deepEqual(canSpare({ FailureTolerance: 0, Servers: servers('nvvx') }, 'host1'), ok)
+    const obstacle = obstacleOf(canSpare({ FailureTolerance: 0, Servers: servers('vvvxx') }, 'host1'))
     assertMentions(obstacle, 'host4', 'host5')
-    assert.equal(canSpare(undefined, 'host1')[0], no)
+    assert.equal(canSpare(undefined, 'host1').ok, false)
   })
 
   it('counts the quorum that remains without a server', () => {
     const expected = {
-      v: no,
-      vv: yes,
-      vx: no,
-      vvv: yes,
-      xvv: yes,
-      vvx: no,
-      vvvv: yes,
-      vvvxx: no,
-      vvnn: yes,
-      nvx: yes,
-      vnn: no,
-      vvvn: yes,
+      v: false,
+      vv: true,
+      vx: false,
+      vvv: true,
+      xvv: true,
+      vvx: false,
+      vvvv: true,
+      vvvxx: false,
+      vvnn: true,
+      nvx: true,
+      vnn: false,
+      vvvn: true,
     }
     const results = Object.keys(expected).map((each) => [each, quorumAfterRemoval(servers(each), 'host1')] as const)
-    assert.deepEqual(Object.fromEntries(results.map(([each, [status]]) => [each, status])), expected)
-    matchSnapshot(results.map(([each, [, text]]) => `${each}: ${text}`))
+    assert.deepEqual(Object.fromEntries(results.map(([each, change]) => [each, change.ok])), expected)
+    matchSnapshot(results.map(([each, change]) => `${each}: ${textOf(change)}`))
   })
 
   it('moves a host into the tunnel only at level 9, with all hosts in the private network', () => {
     const agent = (Name: string, Level: number, Status = 'alive') => ({ Name, Level, Status, Server: true, Build: '' })
     const result = (Level: number, ...Agents: ReturnType<typeof agent>[]) =>
       canMove({ Level, NewestLevel: 9, Obstacles: [], Agents }, ['a', 'b'])
-    assert.deepEqual(result(9, agent('a', 9), agent('b', 9), agent('gone', 7, 'left')), [yes])
+    assert.deepEqual(result(9, agent('a', 9), agent('b', 9), agent('gone', 7, 'left')), ok)
     const refusals = [
       result(8, agent('a', 9), agent('b', 8)),
       result(8, agent('a', 9), agent('b', 9)),
       result(9, agent('a', 9), agent('c', 9), agent('d', 9, 'failed')),
     ]
-    assert.deepEqual(
-      refusals.map(([status]) => status),
-      [no, no, no],
-    )
-    matchSnapshot(refusals.map(([, text]) => text))
+    matchSnapshot(refusals.map(obstacleOf))
   })
 
   it('joins the tunnel through the other reachable agents in the tunnel', () => {
@@ -103,10 +116,10 @@ describe('the decisions of the installer', () => {
   })
 
   it('lets a host give up its vote only if the other voters have a quorum', () => {
-    const expected = { v: no, vn: no, vv: yes, vx: no, vvx: no, vvv: yes, nv: yes }
+    const expected = { v: false, vn: false, vv: true, vx: false, vvx: false, vvv: true, nv: true }
     const results = Object.keys(expected).map((each) => [each, quorumAfterDemotion(servers(each), 'host1')] as const)
-    assert.deepEqual(Object.fromEntries(results.map(([each, [status]]) => [each, status])), expected)
-    matchSnapshot(results.map(([each, [, text = '']]) => `${each}: ${text}`))
+    assert.deepEqual(Object.fromEntries(results.map(([each, change]) => [each, change.ok])), expected)
+    matchSnapshot(results.map(([each, change]) => `${each}: ${textOf(change)}`))
   })
 
   it('waits until a non-voting server is healthy and has no vote', () => {
@@ -118,9 +131,10 @@ describe('the decisions of the installer', () => {
         servers(letters).map((each) => ({ ...each, ID: each.Name })),
         '10s',
       )
-    assert.deepEqual(result('nv'), [yes, '1'])
-    assert.equal(result('vv')[0], no)
-    matchSnapshot(result('vv')[1])
+    assert.deepEqual(result('nv'), { ok: true, voters: 1 })
+    const waiting = result('vv')
+    assert.ok(!waiting.ok)
+    matchSnapshot(waiting.obstacles.join('\n'))
   })
 
   it('upgrades a read replica without the lock only after it has lost its vote', () => {
@@ -139,26 +153,43 @@ describe('the decisions of the installer', () => {
       { ID: 'host3', Name: 'host3', Voter: false, Healthy: false },
       { ID: 'former', Name: 'host4', Voter: true, Healthy: false },
     ]
-    assert.deepEqual(votes(['host1'], members, listed, '10s'), [yes, '2'])
-    assert.equal(votes(['host1'], members, undefined, '10s')[0], no)
-    const [status, reasons] = votes(
-      members.map(({ Name }) => Name),
-      members,
-      listed,
-      '10s',
-    )
-    assert.equal(status, no)
-    matchSnapshot(reasons)
+    assert.deepEqual(votes(['host1'], members, listed, '10s'), { ok: true, voters: 2 })
+    assert.equal(votes(['host1'], members, undefined, '10s').ok, false)
+    const names = members.map(({ Name }) => Name)
+    const waiting = votes(names, members, listed, '10s')
+    assert.ok(!waiting.ok)
+    matchSnapshot(waiting.obstacles.join('\n'))
   })
 
   it('calls a host removed only if nothing of the host is left', () => {
-    const nothing = { status: 'none', serverId: '-', inCatalog: false, inTunnel: false, tokens: 0 }
-    assert.deepEqual(removalState(nothing), [yes])
-    assert.deepEqual(removalState({ ...nothing, tokens: 4 }), [no, 'tokens 4'])
-    assert.deepEqual(removalState({ ...nothing, status: 'left', tokens: 4 }), [no, 'host left - false'])
-    assert.deepEqual(removalState({ ...nothing, serverId: 'id' }), [no, 'host none id false'])
-    assert.deepEqual(removalState({ ...nothing, inCatalog: true }), [no, 'host none - true'])
-    assert.deepEqual(removalState({ ...nothing, inTunnel: true }), [no, 'host none - false'])
+    const nothing = { status: 'none', inCatalog: false, inTunnel: false, tokens: 0 } as const
+    assert.deepEqual(removalState(nothing), { state: 'removed' })
+    assert.deepEqual(removalState({ ...nothing, tokens: 4 }), { state: 'has-tokens', tokens: 4 })
+    for (const trace of [
+      { status: 'left', tokens: 4 },
+      { serverId: 'id' },
+      { inCatalog: true },
+      { inTunnel: true },
+    ] as const) {
+      const traces = { ...nothing, ...trace }
+      assert.deepEqual(removalState(traces), { state: 'incomplete', traces })
+    }
+  })
+
+  it('lists non-voting members, and servers that the list of members has forgotten', () => {
+    const members = [
+      { Name: 'vps', Status: 4, Addr: 'fd00::1', Tags: { port: '8300' } },
+      { Name: 'nas', Status: 1, Addr: 'fd00::2', Tags: { port: '8300' } },
+    ]
+    const raftServers = [
+      { Node: 'vps', Address: '[fd00::1]:8300', Voter: true },
+      { Node: 'lost', Address: '[fd00::3]:8300', Voter: true },
+    ]
+    assert.deepEqual(allMembers(members, ['[fd00::1]:8300', '[fd00::3]:8300'], raftServers), [
+      { name: 'vps', status: 'failed', address: 'fd00::1', isVoter: true },
+      { name: 'nas', status: 'alive', address: 'fd00::2', isVoter: false },
+      { name: 'lost', status: 'none', address: 'fd00::3', isVoter: true },
+    ])
   })
 
   it('calls a joining host connected only if the host sees another live member', () => {
@@ -188,17 +219,17 @@ describe('a program of the installer', () => {
   })
 
   it('gives no answer if the agent is down', async () => {
-    assert.deepEqual(await ask(address, ['answers']), [noAnswer, ''])
+    assert.equal(await ask(address, 'answers', {}), undefined)
   })
 
   it('gives no answer if Docker fails', async () => {
     writeFileSync(join(folder, 'docker'), '#!/bin/sh\necho not running; echo not running >&2; exit 1', { mode: 0o755 })
-    assert.deepEqual(await ask(address, ['answers'], { PATH: `${folder}:${process.env.PATH}` }), [noAnswer, ''])
+    assert.equal(await ask(address, 'answers', {}, { PATH: `${folder}:${process.env.PATH}` }), undefined)
   })
 
   it('ends the script and shows the error if the program crashes', async () => {
     writeFileSync(join(folder, 'scripts/host/cluster.ts'), 'this is not TypeScript (((')
-    const [code, output] = await ask(address, ['answers'], { INSTALLER: join(folder, 'scripts/installer') })
+    const { code, output } = await runQuestion(address, 'answers', {}, { INSTALLER: join(folder, 'scripts/installer') })
     assert.equal(code, 1)
     assertMentions(output, 'SyntaxError')
     matchSnapshot(output.split('\n')[0])
@@ -209,7 +240,8 @@ for (const commit of byEffort([undefined], [undefined, ...releases.map((each) =>
   describe(`the commands of the installer, with agents of ${commit ?? 'these sources'}`, () => {
     const cluster = new Cluster(3)
     const [first, second, third] = cluster.hosts as [Host, Host, Host]
-    const at = async (...args: string[]) => ask(first.address, args, await agentEnvironment(`${first.address}:8500`))
+    const at: Ask = async (question, args) =>
+      ask(first.address, question, args, await agentEnvironment(`${first.address}:8500`))
     const start = (host: Host) => host.start('-server', '-bootstrap-expect=3', `-retry-join=${first.address}`)
     before(async () => {
       const bundle = commit && releasedAgent(commit)
@@ -222,63 +254,89 @@ for (const commit of byEffort([undefined], [undefined, ...releases.map((each) =>
       if (first.bundle) rmSync(dirname(first.bundle), { recursive: true })
     })
 
+    const stateOfFirst = (joins: boolean) =>
+      at('await-member', { host: first.name, joins, expectedServers: 3, wasConnected: false })
+    const turnOfFirst = () => at('await-turn', { host: first.name, purpose: 'upgrade' })
+
     it('see that a single server of three has no cluster yet', async () => {
-      assert.deepEqual(await at('await-member', first.name, '', '3', ''), [yes, 'connected 1'])
-      assert.deepEqual(await at('await-member', first.name, second.address, '3', ''), [no, 'alone 1'])
-      assert.deepEqual(await at('await-turn', first.name), [yes, 'no-cluster'])
-      assert.deepEqual(await at('await-healthy', first.name, 'answers', '0'), [yes, ''])
-      assert.equal((await at('await-votes', '0', first.name))[0], no)
+      assert.deepEqual(await stateOfFirst(false), { state: 'connected', servers: 1, expectedServers: 3 })
+      assert.deepEqual(await stateOfFirst(true), { state: 'alone', servers: 1, expectedServers: 3 })
+      assert.deepEqual(await turnOfFirst(), { state: 'needs-no-lock', reason: 'no-cluster' })
+      assert.deepEqual(await at('await-healthy', { host: first.name, goal: 'answers', seconds: 0 }), ok)
+      assert.equal((await at('await-votes', { hosts: [first.name], seconds: 0 }))?.ok, false)
+      assert.deepEqual(await at('members', {}), [
+        { name: first.name, status: 'alive', address: first.address, isVoter: false },
+      ])
     })
 
     it('see a healthy member', async () => {
       for (const host of [second, third]) start(host)
       const health = () => first.json<{ FailureTolerance: number }>('/v1/operator/autopilot/health')
       await until('three healthy voters', async () => (await health()).FailureTolerance === 1)
-      assert.deepEqual(await at('await-member', first.name, second.address, '3', ''), [yes, 'member 3'])
-      assert.deepEqual(await at('await-healthy', first.name, 'votes', '0'), [yes, ''])
-      assert.deepEqual(await at('await-votes', '0', first.name, third.name), [yes, '3'])
-      assert.equal((await at('await-no-votes', '0', third.name))[0], no)
-      assert.equal((await at('await-healthy', 'other', 'votes', '0'))[0], no)
-      for (const args of [['has-leader'], ['await-confirmed'], ['may', 'PUT', '/v1/agent/leave', 'strict']]) {
-        assert.deepEqual(await at(...args), [yes, ''], args[0])
-      }
+      assert.deepEqual(await stateOfFirst(true), { state: 'member', servers: 3, expectedServers: 3 })
+      assert.deepEqual(await at('await-healthy', { host: first.name, goal: 'votes', seconds: 0 }), ok)
+      assert.deepEqual(await at('await-votes', { hosts: [first.name, third.name], seconds: 0 }), {
+        ok: true,
+        voters: 3,
+      })
+      assert.equal(await at('await-no-votes', { hosts: [third.name], seconds: 0 }), false)
+      assert.equal((await at('await-healthy', { host: 'other', goal: 'votes', seconds: 0 }))?.ok, false)
+      assert.deepEqual(await at('can-spare', { host: first.name }), ok)
+      assert.equal(await at('has-leader', {}), true)
+      assert.equal(await at('await-confirmed', {}), true)
+      assert.equal(await at('may', { method: 'PUT', path: '/v1/agent/leave', isStrict: true }), true)
     })
 
     it('give the upgrade lock to one host', async () => {
-      const [[, own], [, other]] = [await at('create-session', first.name), await at('create-session', second.name)]
-      assert.deepEqual(await at('lock', second.name, other), [yes, ''])
-      assert.deepEqual(await at('lock', first.name, own), [no, ''])
-      assert.deepEqual(await at('await-turn', first.name), [no, `${second.name} is being upgraded`])
-      await at('destroy-session', other)
-      assert.deepEqual(await at('await-turn', first.name), [yes, 'lock'])
+      const own = new TurnLock(at, { host: first.name, purpose: 'upgrade', seconds: 900 })
+      const other = new TurnLock(at, { host: second.name, purpose: 'upgrade', seconds: 900 })
+      assert.equal(await other.acquire(), true)
+      assert.equal(await own.acquire(), false)
+      assert.deepEqual(await turnOfFirst(), { state: 'blocked', obstacle: `${second.name} is being upgraded` })
+      await other.release()
+      assert.deepEqual(await turnOfFirst(), { state: 'needs-lock' })
+    })
+
+    it('keep the lock of a reboot from an upgrade of the same host, with the value that older scripts read', async () => {
+      const reboot = new TurnLock(at, { host: first.name, purpose: 'reboot', seconds: 900 })
+      assert.equal(await reboot.acquire(), true)
+      assert.deepEqual(await turnOfFirst(), { state: 'blocked', obstacle: `${first.name} is being rebooted` })
+      const [pair] = await first.json<{ Value: string }[]>('/v1/kv/rollcall/upgrade')
+      assert.equal(atob(pair?.Value ?? ''), first.name)
+      assert.equal(await reboot.acquire(), true)
+      await reboot.release()
     })
 
     it('name the services of a host', async () => {
       await first.http('PUT', '/v1/agent/service/register', '{"Name":"web"}')
       await until('the service', async () => (await first.json<unknown[]>('/v1/catalog/service/web')).length > 0)
-      assert.deepEqual(await at('services'), [yes, 'web'])
+      assert.deepEqual(await at('services', {}), ['web'])
       const hasRoute = await first.http('GET', `/v1/rollcall/what-if?host=${first.name}`).then(Boolean, () => false)
-      const [status, lines] = await at('what-if', first.name, 'services')
-      assert.deepEqual([status, lines.includes('web')], hasRoute ? [yes, true] : [noAnswer, false])
+      const consequences = await at('what-if', { host: first.name, topics: ['services'] })
+      assert.equal(consequences?.join().includes('web'), hasRoute ? true : undefined)
     })
 
     it('remove a dead host', async () => {
-      assert.deepEqual(await at('find-host', third.name), [yes, 'alive'])
-      assertMentions((await at('find-host', 'other'))[1], 'unknown', first.name, second.name, third.name)
-      const id = await third.nodeId()
+      const host = third.name
+      assert.deepEqual(await at('find-host', { host }), { state: 'alive' })
+      const unknown = await at('find-host', { host: 'other' })
+      assert.ok(unknown?.state === 'unknown')
+      assertMentions(unknown.members.join(' '), first.name, second.name, third.name)
+      const serverId = await third.nodeId()
       await third.process?.signal('SIGKILL')
-      await until('a failed member', async () => (await first.members(4)).includes(third.name))
-      await until('a leader', async () => (await at('removal-risk', third.name))[0] === yes)
-      assert.deepEqual(await at('other-member', first.name), [yes, second.address])
-      assert.deepEqual(await at('find-host', third.name), [yes, `dead ${id}`])
-      assert.equal((await at('remove-server', id))[0], yes)
-      await until('no trace of the host', async () => (await at('remove-member', third.name))[0] === yes)
-      assert.deepEqual(await at('await-no-votes', '0', third.name), [yes, ''])
-      assert.deepEqual(await at('await-turn', first.name), [yes, 'too-few'])
+      await until('a failed member', async () => (await first.members(4)).includes(host))
+      await until('a leader', async () => (await at('removal-risk', { host }))?.ok)
+      const member = (await at('members', {}))?.find(({ name }) => name === host)
+      assert.deepEqual(member, { name: host, status: 'failed', address: third.address, isVoter: true })
+      assert.deepEqual(await at('find-host', { host }), { state: 'dead', serverId })
+      assert.deepEqual(await at('remove-server', { serverId }), ok)
+      await until('no trace of the host', async () => (await at('remove-member', { host }))?.state === 'removed')
+      assert.equal(await at('await-no-votes', { hosts: [host], seconds: 0 }), true)
+      assert.deepEqual(await turnOfFirst(), { state: 'needs-no-lock', reason: 'too-few' })
     })
 
     it('make a host leave', async () => {
-      assert.deepEqual(await ask(second.address, ['leave']), [yes, ''])
+      assert.deepEqual(await ask(second.address, 'leave', {}), ok)
       await second.process?.ended
     })
   })
@@ -290,16 +348,23 @@ describe('a server that advertises an address at which it does not listen', () =
     cluster = new Cluster(3)
   })
   afterEach(() => cluster.end())
-  const stateWith = async (expectedServers: number): Promise<string> => {
+  const stateWith = async (expectedServers: number) => {
     const [first, second, absent] = cluster.hosts as [Host, Host, Host]
     first.start('-server', `-bootstrap-expect=${expectedServers}`)
     await until('an agent', () => first.members())
     if (expectedServers === 1) await until('a leader', async () => (await first.json('/v1/status/leader')) !== '')
     second.start('-server', `-advertise=${absent.address}`, `-retry-join=${first.address}`)
     await until('two members', async () => (await second.json<unknown[]>('/v1/agent/members')).length === 2)
-    return (await ask(second.address, ['await-member', second.name, first.address, '3', '']))[1]
+    return ask(second.address, 'await-member', {
+      host: second.name,
+      joins: true,
+      expectedServers: 3,
+      wasConnected: false,
+    })
   }
 
-  it('is unreached in a running cluster', async () => assert.equal(await stateWith(1), 'unreached 2'))
-  it('waits in a cluster that has not started', async () => assert.equal(await stateWith(5), 'connected 2 5'))
+  it('is unreached in a running cluster', async () =>
+    assert.deepEqual(await stateWith(1), { state: 'unreached', servers: 2, expectedServers: 3 }))
+  it('waits in a cluster that has not started', async () =>
+    assert.deepEqual(await stateWith(5), { state: 'connected', servers: 2, expectedServers: 5 }))
 })

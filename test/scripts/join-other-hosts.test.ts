@@ -37,7 +37,7 @@ describe('scripts/join.sh sets up another host', () => {
   })
 
   it('over ssh, and waits once for the votes of all hosts', () => {
-    const votes = '*await-votes*" host1 host2") echo REASON; exit 20 ;;'
+    const votes = `*await-votes*'["host1","host2"]'*) echo '{"ok":false,"obstacles":["REASON"]}' ;;`
     const { code, output } = host.run({ file: settings, words: 'user@host2', answers: votes + answers })
     assert.deepEqual([code, linesWith(output, 'REASON')], [0, ['join: warning: REASON']], output)
   })

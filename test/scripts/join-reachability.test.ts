@@ -5,7 +5,7 @@ import { isPublicAddress } from '../../registry/src/lib/ip.ts'
 import { isInternetAddress } from '../../scripts/installer/lib/addresses.ts'
 import { assertMentions } from '../mentions.ts'
 import { matchSnapshot } from '../snapshot.ts'
-import { JoinStandIn, linesWith } from './join-stand-in.ts'
+import { agentSays, JoinStandIn, linesWith } from './join-stand-in.ts'
 
 describe('a public address', () => {
   it('is the same for the agent and the installer', () => {
@@ -24,7 +24,7 @@ describe('a public address', () => {
 describe('scripts/join.sh and the addresses of the host', () => {
   const host = new JoinStandIn()
   const member = '198.51.100.7'
-  const unreached = '*await-member*) echo unreached 2; exit 20 ;; *" down "*) touch $0.down ;;'
+  const unreached = `${agentSays('await-member', { state: 'unreached', servers: 2, expectedServers: 3 })} *" down "*) touch $0.down ;;`
   const changeIp = (from: string, to: string) =>
     host.program('bin/ip', readFileSync(host.path('bin/ip'), 'utf8').replaceAll(from, to))
   const addIpCase = (text: string) => changeIp('case "$*" in', `case "$*" in\n  ${text}`)
@@ -74,7 +74,10 @@ describe('scripts/join.sh and the addresses of the host', () => {
   })
 
   it('succeeds while the first host waits for five servers', () => {
-    const { code, output } = host.run({ words: member, answers: '*await-member*) echo connected 3 5; exit 20 ;;' })
+    const { code, output } = host.run({
+      words: member,
+      answers: agentSays('await-member', { state: 'connected', servers: 3, expectedServers: 5 }),
+    })
     assert.equal(code, 0, output)
     assertMentions(linesWith(output, 'SERVERS'), 3)
     assertMentions(linesWith(output, 'behind NAT'), 'warning', '10.0.78.5', '--tunnel')

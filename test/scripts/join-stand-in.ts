@@ -10,9 +10,15 @@ import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parseEnv } from '../../scripts/installer/lib/env-file.ts'
+import type { AnswerTo, Question } from '../../scripts/installer/lib/questions.ts'
+import { shellQuoted } from '../../scripts/installer/lib/text.ts'
 import { copyHostFiles, root } from '../docker/hosts.ts'
 import { mentions } from '../mentions.ts'
 import { fastClock } from './installer-process.ts'
+
+/** A case for `answers`, with which the agent answers a question. */
+export const agentSays = <Q extends Question>(question: Q, answer: AnswerTo<Q>): string =>
+  `*" sh ${question} {"*) echo ${shellQuoted(JSON.stringify(answer))} ;;`
 
 /** Succeeds, and prints which containers to remove. From release 29 on, join.sh does not examine the machine's own Docker. */
 const docker = (answers: string) => `#!/bin/bash
@@ -25,8 +31,12 @@ case "$*" in
   *"inspect --format"*) echo /rollcall-registry-1 ;;
   *"registry members")
     for name in host1 host2 host3; do echo "$name 10.0.77.22:8301 alive server 1.14.11 2 dc1 <all>"; done ;;
-  *await-member*) echo member 3 ;;
-  *await-votes*) echo 3 ;;
+  ${agentSays('await-member', { state: 'member', servers: 3, expectedServers: 3 })}
+  ${agentSays('await-votes', { ok: true, voters: 3 })}
+  ${agentSays('has-leader', true)}
+  ${agentSays('await-row', true)}
+  ${agentSays('save-deploy-token', true)}
+  ${agentSays('tunnel-obstacle', { ok: true })}
   *.node.consul*) echo 10.0.77.16 ;;
   rm*) echo "TOLD: $*" >&2 ;;
 esac

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { assertMentions } from '../mentions.ts'
 import { matchSnapshot } from '../snapshot.ts'
-import { JoinStandIn, linesWith, settings } from './join-stand-in.ts'
+import { agentSays, JoinStandIn, linesWith, settings } from './join-stand-in.ts'
 
 describe('scripts/join.sh starts the containers', () => {
   const host = new JoinStandIn()
@@ -31,7 +31,7 @@ describe('scripts/join.sh starts the containers', () => {
   })
 
   it('a member without a vote is told why, and how to check', () => {
-    const { code, output } = run('*await-votes*) echo REASON; exit 20 ;;', '10.0.78.9')
+    const { code, output } = run(agentSays('await-votes', { ok: false, obstacles: ['REASON'] }), '10.0.78.9')
     assert.equal(code, 0, output)
     assert.doesNotMatch(output, /is a voter/)
     matchSnapshot(linesWith(output, /REASON|Voter|list-peers/))
@@ -39,7 +39,10 @@ describe('scripts/join.sh starts the containers', () => {
 
   it('a host is no member before a leader is known, and says until when', () => {
     const members = `*"registry members") printf '%s a alive server\\n' host1 host2 ;;`
-    const { code, output } = run(`*await-member*) echo connected 2; exit 20 ;; ${members}`, '10.0.78.9')
+    const { code, output } = run(
+      `${agentSays('await-member', { state: 'connected', servers: 2, expectedServers: 3 })} ${members}`,
+      '10.0.78.9',
+    )
     assert.equal(code, 0, output)
     assertMentions(linesWith(output, 'SERVERS'), 2)
     assert.doesNotMatch(output, /host2\.node\.consul/)
@@ -50,7 +53,7 @@ describe('scripts/join.sh starts the containers', () => {
     const log =
       'Join failed: 1 error occurred: | * Failed to join 10.0.78.9:8301: any sentence [name-taken 10.0.78.9:8301], retrying in 16s'
     const { code, output, errors } = run(
-      `*await-member*) echo connected 3; exit 20 ;; logs*) echo '${log}' ;;`,
+      `${agentSays('await-member', { state: 'connected', servers: 3, expectedServers: 3 })} logs*) echo '${log}' ;;`,
       '10.0.78.9',
     )
     assert.equal(code, 1, output)
@@ -61,7 +64,7 @@ describe('scripts/join.sh starts the containers', () => {
     const reason = 'Failed to join 10.0.78.9:8301: the name "host1" is taken: 10.0.78.9:8301 has it'
     const log = `    2026/12/21 16:53:26 [WARN] agent: Join failed: 1 error occurred: | * ${reason}, retrying in 16s`
     const { code, output, errors } = run(
-      `*await-member*) echo connected 3; exit 20 ;; logs*) echo '${log}' ;;`,
+      `${agentSays('await-member', { state: 'connected', servers: 3, expectedServers: 3 })} logs*) echo '${log}' ;;`,
       '10.0.78.9',
     )
     assert.equal(code, 1, output)

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { readFileSync, rmSync } from 'node:fs'
 import { assertMentions } from '../mentions.ts'
 import { matchSnapshot } from '../snapshot.ts'
-import { type JoinOptions, JoinStandIn, linesWith, settings } from './join-stand-in.ts'
+import { agentSays, type JoinOptions, JoinStandIn, linesWith, settings } from './join-stand-in.ts'
 
 const tunnelFiles = 'COMPOSE_FILE=compose.yml:network.yml:tunnel.yml:secure.yml'
 const member = `${settings}COMPOSE_FILE=compose.yml:network.yml:secure.yml\n`
@@ -122,7 +122,7 @@ describe('scripts/join.sh --tunnel', () => {
   })
 
   it('moves a member after a warning, and keeps its vote and its MTU', () => {
-    const answers = `*tunnel-addresses*) echo 10.210.3.1 ;; ${running}`
+    const answers = `${agentSays('tunnel-addresses', ['10.210.3.1'])} ${running}`
     const { values, output } = succeed('--tunnel', answers, { file: `${member}JOIN_IP=10.0.78.9\n` })
     const { PUBLIC_IP, NETWORK_ENDPOINT, JOIN_IP, NETWORK_MTU, READ_REPLICA } = values
     assert.deepEqual(
@@ -163,7 +163,7 @@ describe('scripts/join.sh --tunnel', () => {
   it('refuses what cannot work on a member, and writes nothing', () => {
     matchSnapshot([
       refuse('--tunnel', running, settings),
-      refuse('--tunnel', `*tunnel-obstacle*) echo OBSTACLE; exit 20 ;; ${running}`, member),
+      refuse('--tunnel', `${agentSays('tunnel-obstacle', { ok: false, obstacle: 'OBSTACLE' })} ${running}`, member),
       refuse('--no-network', running, inTunnel('')),
       refuse('--name other', `*network-data) echo volume ;; ${running}`, inTunnel('')),
       refuse('--hand-out', running, inTunnel('')),

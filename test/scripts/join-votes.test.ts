@@ -1,8 +1,9 @@
 /** The options --no-vote and --vote of scripts/join.sh. */
 import assert from 'node:assert/strict'
+import type { QuorumChange } from '../../scripts/installer/lib/questions.ts'
 import { assertMentions } from '../mentions.ts'
 import { matchSnapshot } from '../snapshot.ts'
-import { JoinStandIn, linesWith, settings } from './join-stand-in.ts'
+import { agentSays, JoinStandIn, linesWith, settings } from './join-stand-in.ts'
 
 describe('scripts/join.sh --no-vote', () => {
   const host = new JoinStandIn()
@@ -27,20 +28,20 @@ describe('scripts/join.sh --no-vote', () => {
   })
 
   it('changes an existing member only if the cluster can do without its vote', () => {
-    const run = (answer: string) =>
-      host.run({ file: settings, words: '--no-vote', answers: `*demotion-risk*) ${answer} ;; ${member}` })
+    const run = (answer: QuorumChange) =>
+      host.run({ file: settings, words: '--no-vote', answers: `${agentSays('demotion-risk', answer)} ${member}` })
     host.program('scripts/upgrade.sh', '#!/bin/sh\necho RESTART')
-    const refused = run('echo REASON; exit 20')
+    const refused = run({ ok: false, obstacle: 'REASON' })
     assert.deepEqual([refused.code, refused.file], [1, settings])
     assertMentions(refused.errors, 'REASON')
-    const { code, output, values } = run('echo EFFECT')
+    const { code, output, values } = run({ ok: true, effect: 'EFFECT' })
     assert.deepEqual([code, values.READ_REPLICA], [0, 'yes'], output)
     assertMentions(output, 'EFFECT', 'RESTART')
   })
 
   it('is recommended from the sixth voter on', () => {
     const output = (voters: number) =>
-      host.run({ words: '10.0.78.9', answers: `*await-votes*) echo ${voters} ;;` }).output
+      host.run({ words: '10.0.78.9', answers: agentSays('await-votes', { ok: true, voters }) }).output
     assert.doesNotMatch(output(5), /--no-vote/)
     matchSnapshot(linesWith(output(6), '--no-vote'))
   })

@@ -3,12 +3,13 @@ import assert from 'node:assert/strict'
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { assertMentions } from '../mentions.ts'
 import { matchSnapshot } from '../snapshot.ts'
-import { type JoinOptions, JoinStandIn, linesWith } from './join-stand-in.ts'
+import { agentSays, type JoinOptions, JoinStandIn, linesWith } from './join-stand-in.ts'
 
 describe('scripts/leave.sh removes other hosts over SSH', () => {
   const host = new JoinStandIn()
+  const awaitedHost = `$(sed -E 's/.*"hosts":\\["([^"]*)"\\].*/\\1/' <<<"\${!#}")`
   const installed = `"ps -aq"* | "ps -q"*) echo c1 ;; *Config.Image*) echo rollcall/registry ;; *Config.Env*) echo "NODE_NAME=$HOST" ;;
-    *working_dir*) echo "$TMPDIR/$HOST's folder/compose" ;; *await-no-votes*) echo "$HOST waits for \${!#}" >>"$TMPDIR/calls" ;;`
+    *working_dir*) echo "$TMPDIR/$HOST's folder/compose" ;; *await-no-votes*) echo "$HOST waits for ${awaitedHost}" >>"$TMPDIR/calls"; echo true ;;`
   const leave = (words: string, { answers = '', ...options }: JoinOptions = {}) =>
     host.run({ script: 'leave.sh', words, answers: answers + installed, ...options })
   const calls = () =>
@@ -55,14 +56,14 @@ describe('scripts/leave.sh removes other hosts over SSH', () => {
   })
 
   it('but stops while a removed host still votes, even with --yes', () => {
-    const { code, errors } = leave('--yes user@host2 user@host3', { answers: '*await-no-votes*) exit 20 ;;' })
+    const { code, errors } = leave('--yes user@host2 user@host3', { answers: agentSays('await-no-votes', false) })
     assert.deepEqual([code, calls()], [1, ['host2 leaves --yes']])
     matchSnapshot(errors)
   })
 
   it('but stops again in the next run, when the containers of that host are gone', () => {
     const answers = `"ps -aq"*) [[ $HOST == host2 ]] || echo c1 ;;
-      *await-no-votes*) echo "waits for \${!#}" >>"$TMPDIR/calls"; exit 20 ;;`
+      *await-no-votes*) echo "waits for ${awaitedHost}" >>"$TMPDIR/calls"; echo false ;;`
     const environment = { ROLLCALL_FOLDER: host.path("host2's folder") }
     host.program('bin/hostname', '#!/bin/sh\necho $HOST')
     assert.equal(leave('--yes user@host2 user@host3', { answers, environment }).code, 1)

@@ -88,7 +88,7 @@ describe('what-if', () => {
     const said = async (path: string) => {
       const script = installerCall(
         'host/agent',
-        "await sayWhatIf('c1', 'host1', 'services locks', 'without:') || console.log('older')",
+        "await sayWhatIf('c1', 'host1', ['services', 'locks'], 'without:') || console.log('older')",
       )
       const env = {
         ...process.env,

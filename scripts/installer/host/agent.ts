@@ -1,16 +1,28 @@
 /** Questions to this host's agent, which may be of any release, and probes of the network. */
 import { closeSync, openSync } from 'node:fs'
 import { type Command, docker } from '../lib/command.ts'
-import { type Answer, answerOf, clusterCommand, type ProgramArguments, probeCommand } from '../lib/programs.ts'
+import {
+  type Answer,
+  answerOf,
+  clusterAnswer,
+  clusterCommand,
+  type ProgramArguments,
+  probeCommand,
+} from '../lib/programs.ts'
+import type { AnswerTo, ArgumentsOf, Question, Topic } from '../lib/questions.ts'
 import { hostTexts } from '../lib/scripts.ts'
-import { linesOf } from '../lib/text.ts'
 import { say } from './terminal.ts'
 
-/** Runs a command of `cluster.ts`. @param token replaces the agent's own token */
-export async function askCluster(agent: string, args: ProgramArguments, token = ''): Promise<Answer> {
+/** Resolves to `undefined` if the agent does not answer. @param token replaces the agent's own token */
+export async function askCluster<Q extends Question>(
+  agent: string,
+  question: Q,
+  args: ArgumentsOf<Q>,
+  token = '',
+): Promise<AnswerTo<Q> | undefined> {
   const input = openSync(new URL('../../host/cluster.ts', import.meta.url), 'r')
-  const outcome = clusterCommand(agent, args).start({ input, env: { CONSUL_HTTP_TOKEN: token } })
-  return answerOf('cluster', await outcome.finally(() => closeSync(input)))
+  const outcome = clusterCommand(agent, question, args).start({ input, env: { CONSUL_HTTP_TOKEN: token } })
+  return clusterAnswer<Q>(await outcome.finally(() => closeSync(input)))
 }
 
 /** Runs a command of `probes.ts` in a new container. */
@@ -31,11 +43,13 @@ export function savedState(agent: string): { cluster: string; hasLeft: boolean }
 export async function sayWhatIf(
   agent: string,
   host: string,
-  topics: string,
+  topics: Topic[],
   heading: string,
   token = '',
 ): Promise<boolean> {
-  const { yes, text } = await askCluster(agent, ['what-if', host, topics], token)
-  if (yes) for (const line of [heading, ...linesOf(text).map((each) => `  ${each}`)]) say(line)
-  return yes
+  const consequences = (await askCluster(agent, 'what-if', { host, topics }, token)) ?? []
+  if (consequences.length === 0) return false
+  say(heading)
+  for (const each of consequences) say(`  ${each}`)
+  return true
 }

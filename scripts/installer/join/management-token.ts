@@ -66,9 +66,8 @@ export async function requireManagementToken(run: Joining): Promise<void> {
       run,
       'no host was changed, because adding hosts to a secured cluster requires the management token; set CONSUL_HTTP_TOKEN to that token',
     )
-  if (
-    (await askCluster(run.agent, ['may', 'PUT', '/v1/rollcall/security/join-token', 'strict'], run.managementToken)).no
-  )
+  const request = { method: 'PUT', path: '/v1/rollcall/security/join-token', isStrict: true } as const
+  if ((await askCluster(run.agent, 'may', request, run.managementToken)) === false)
     fail('no host was changed, because this token does not have permission to add hosts; use the management token')
 }
 
@@ -85,7 +84,7 @@ export function createJoinToken(run: Joining, ...flags: string[]): string | unde
 export async function saveDeployToken(run: Joining): Promise<void> {
   if (!run.host.isSecure || !knownToken(run)) return
   const isSaved =
-    run.hasLeader && (await askCluster(run.agent, ['save-deploy-token', run.host.name], knownToken(run))).yes
+    run.hasLeader && (await askCluster(run.agent, 'save-deploy-token', { host: run.host.name }, knownToken(run)))
   if (!isSaved && run.managementToken)
     say(
       'no token for "docker rollcall" was created; set CONSUL_HTTP_TOKEN to the management token when you run "docker rollcall connect"',

@@ -4,7 +4,6 @@ import { keepsRestarting, showLog } from '../host/engine.ts'
 import { say } from '../host/terminal.ts'
 import { docker } from '../lib/command.ts'
 import { fail } from '../lib/errors.ts'
-import { wordsOf } from '../lib/text.ts'
 import { pause, stopwatch } from '../lib/waiting.ts'
 import { failUnreached, seemsBehindNat } from './reachability.ts'
 import type { Joining } from './state.ts'
@@ -18,18 +17,19 @@ export async function awaitMembership(run: Joining): Promise<void> {
   let sinceContact: (() => number) | undefined
   run.expectedServers = Number(run.servers) || (joinIp ? 3 : 1)
   for (let nextReport = 10; ; await pause(0.3)) {
-    const { text } = await askCluster(agent, [
-      'await-member',
-      host.name,
-      joinIp,
-      run.expectedServers,
-      sinceContact ? 'yes' : '',
-    ])
-    const [state, count = 0, size = run.expectedServers] = wordsOf(text)
-    Object.assign(run, { hasLeader: state === 'member', serverCount: Number(count), expectedServers: Number(size) })
+    const answer = await askCluster(agent, 'await-member', {
+      host: host.name,
+      joins: joinIp !== '',
+      expectedServers: run.expectedServers,
+      wasConnected: sinceContact !== undefined,
+    })
+    const state = answer?.state
+    run.hasLeader = state === 'member'
+    run.serverCount = answer?.servers ?? 0
+    run.expectedServers = answer?.expectedServers ?? run.expectedServers
     // The last member of a cluster may still have the address of a removed host in JOIN_IP.
     if (state === 'alone' && run.hasData && !run.options.joinIp)
-      run.hasLeader = (await askCluster(agent, ['has-leader'])).yes
+      run.hasLeader = (await askCluster(agent, 'has-leader', {})) === true
     if (run.hasLeader) break
     if (state === 'connected' || state === 'unreached') sinceContact ??= stopwatch()
     if (keepsRestarting(agent)) {

@@ -88,7 +88,8 @@ async function undoInstallation({ host, agent, options, formerSettings }: Joinin
   // The agent exits after it has left, and would join again if Docker restarted it.
   docker`update --restart=no ${agent}`.run(showErrors)
   // A secured agent without the log cannot check the token of this request.
-  const hasLeft = !(await askCluster(agent, ['leave'])).text && command`timeout 30 docker wait ${agent}`.succeeds()
+  const hasLeft =
+    (await askCluster(agent, 'leave', {}))?.ok !== false && command`timeout 30 docker wait ${agent}`.succeeds()
   if (host.hasNetwork) await endNetwork(host, 'down')
   if (!command`${host.inProject} down --volumes`.succeeds()) return ''
   // Compose keeps the volumes of disabled profiles.

@@ -16,7 +16,7 @@ export async function chooseTunnelRole(run: Joining): Promise<Joining['tunnel']>
   if (!run.options.tunnel) return undefined
   if (!savedState(run.agent).cluster) return 'enters'
   if (!run.options.joinToken) return 'moves'
-  if (!(await askCluster(run.agent, ['has-leader'])).yes) return 'enters'
+  if (!(await askCluster(run.agent, 'has-leader', {}))) return 'enters'
   // The join command also upgrades members, and must not move them.
   say(
     'this host is already a member, outside the tunnel. To move the host into the tunnel, run scripts/join.sh --tunnel without an address',
@@ -122,10 +122,10 @@ export async function checkTunnel(run: Joining): Promise<void> {
     fail(
       '--tunnel requires a secured cluster. First run scripts/join.sh --secure --network on each host. Nothing was changed',
     )
-  const { yes, text } = await askCluster(run.agent, ['tunnel-obstacle'])
-  if (!yes)
+  const verdict = await askCluster(run.agent, 'tunnel-obstacle', {})
+  if (!verdict?.ok)
     fail(
-      `cannot move ${host.name} into the tunnel: ${text || 'the agent is not responding, or the cluster has no leader'}. Nothing was changed`,
+      `cannot move ${host.name} into the tunnel: ${verdict?.obstacle ?? 'the agent is not responding, or the cluster has no leader'}. Nothing was changed`,
     )
   say(
     `warning: clients outside the cluster will lose access to ${host.name} through Rollcall. DNS will answer with the host's address in the tunnel`,

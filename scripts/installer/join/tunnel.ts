@@ -28,7 +28,7 @@ export async function enterTunnel(run: Joining): Promise<void> {
   if (tunnel === 'stays') host.update({ NETWORK_ENDPOINT: endpointOf(run) })
   const isUp = tunnel === 'stays' && isRunning(run.agent) && isRunning(host.container('network'))
   if (tunnel === 'moves') await moveIntoTunnel(run)
-  else if (!isUp || (options.joinToken && !(await askCluster(run.agent, ['has-leader'])).yes)) await connect(run)
+  else if (!isUp || (options.joinToken && !(await askCluster(run.agent, 'has-leader', {})))) await connect(run)
   else if (run.contact)
     say(`this host is already connected to the cluster, so it does not contact ${run.contact.split(':')[0]}`)
   options.joinToken = ''
@@ -46,8 +46,8 @@ export async function enterTunnel(run: Joining): Promise<void> {
 async function moveIntoTunnel(run: Joining): Promise<void> {
   const address = prepare(run)
   // The other members may move later, and then answer only in the tunnel.
-  const others = run.joinIp ? await askCluster(run.agent, ['tunnel-addresses', run.host.name]) : undefined
-  if (others?.yes) run.joinIp += ` ${others.text}`
+  const others = run.joinIp ? await askCluster(run.agent, 'tunnel-addresses', { host: run.host.name }) : undefined
+  if (others) run.joinIp += ` ${others.join(' ')}`
   removeContainer(filesContainer)
   writeTunnelSettings(run, address)
 }
@@ -186,7 +186,8 @@ function writeTunnelSettings(run: Joining, address: string): void {
 
 /** Other hosts cannot join before the table of peers has this host's endpoint. */
 export async function awaitPeerRow({ host, agent, hasLeader }: Joining): Promise<void> {
-  if (hasLeader && !(await askCluster(agent, ['await-row', host.name, host.setting('NETWORK_ENDPOINT'), 60])).yes)
+  const row = { host: host.name, endpoint: host.setting('NETWORK_ENDPOINT'), seconds: 60 }
+  if (hasLeader && !(await askCluster(agent, 'await-row', row)))
     fail(
       `the network container has not added ${host.name} to the table of peers within 60 s; see docker logs ${host.containerName('network')}`,
     )

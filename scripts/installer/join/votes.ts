@@ -4,8 +4,7 @@ import { commandFor } from '../host/host-commands.ts'
 import type { Installation } from '../host/installation.ts'
 import { patiently, print, say } from '../host/terminal.ts'
 import { fail } from '../lib/errors.ts'
-import type { Answer } from '../lib/programs.ts'
-import { linesOf } from '../lib/text.ts'
+import type { Votes } from '../lib/questions.ts'
 import type { Joining } from './state.ts'
 
 /** @returns the value of READ_REPLICA */
@@ -19,40 +18,35 @@ export async function chooseVote({ host, agent, joinIp, hasData, options: { vote
       'the first host of a cluster must vote. Run this script with --vote, or pass the address of a member to join an existing cluster',
     )
   if (saved === 'yes' || !agent) return value
-  const { no, text } = await askCluster(agent, ['demotion-risk', host.name])
-  if (no) fail(`--no-vote: ${text}. Nothing was changed`)
-  if (text) say(text)
+  const change = await askCluster(agent, 'demotion-risk', { host: host.name })
+  if (change?.ok === false) fail(`--no-vote: ${change.obstacle}. Nothing was changed`)
+  if (change?.effect) say(change.effect)
   return value
 }
 
 const hasNonVoters = ({ readReplica, options }: Joining): boolean =>
   readReplica === 'yes' || options.othersVote === false
 
-/** @returns the number of voters, or else a line for each host that is not ready */
-export async function awaitVotes(run: Joining): Promise<Answer> {
+export async function awaitVotes(run: Joining): Promise<Votes> {
   const names = [run.host, ...run.others].map(({ name }) => name)
   const [lack, change] = hasNonVoters(run)
     ? ['is not ready yet', 'update the list of servers']
     : ['has no vote yet', 'give the new servers a vote']
-  if (run.hasLeader)
-    return patiently(`waiting for the leader to ${change}`, askCluster(run.agent, ['await-votes', 60, ...names]))
-  return {
-    yes: false,
-    no: true,
-    text: names.map((name) => `${name} ${lack}, because the cluster has not started`).join('\n'),
-  }
+  if (!run.hasLeader)
+    return { ok: false, obstacles: names.map((name) => `${name} ${lack}, because the cluster has not started`) }
+  const answer = askCluster(run.agent, 'await-votes', { hosts: names, seconds: 60 })
+  const silence = `cannot tell whether ${run.host.name} has a vote, because its agent is not responding`
+  return (await patiently(`waiting for the leader to ${change}`, answer)) ?? { ok: false, obstacles: [silence] }
 }
 
 /** A `registry` command that works without the management token. */
 export const withAgentToken = (host: Installation, words: string): string =>
   `${commandFor(host, 'registry')} ${words}${host.isSecure ? ' -token-file=/data/security/tokens/agent' : ''}`
 
-export function sayVotes(run: Joining, { yes, text }: Answer): void {
+export function sayVotes(run: Joining, votes: Votes): void {
   const { name } = run.host
-  const voters = Number(text)
-  if (!yes) {
-    for (const line of linesOf(text || `cannot tell whether ${name} has a vote, because its agent is not responding`))
-      say(`warning: ${line}`)
+  if (!votes.ok) {
+    for (const obstacle of votes.obstacles) say(`warning: ${obstacle}`)
     if (hasNonVoters(run))
       say(
         'the leader updates the votes automatically. Before you stop any server, check the Voter column of this command:',
@@ -64,6 +58,7 @@ export function sayVotes(run: Joining, { yes, text }: Answer): void {
     print(`  ${withAgentToken(run.host, 'operator raft list-peers')}`)
     return
   }
+  const { voters } = votes
   if (run.readReplica === 'yes')
     say(
       `${name} is a non-voting server: it stores all data, but writes do not depend on it. Voters in the cluster: ${voters}`,

@@ -4,8 +4,7 @@ import type { Installation } from '../host/installation.ts'
 import { applyPhases, patiently, say } from '../host/terminal.ts'
 import { fail } from '../lib/errors.ts'
 import { phase } from '../lib/phases.ts'
-import type { Answer } from '../lib/programs.ts'
-import { wordsOf } from '../lib/text.ts'
+import type { Ask, Removal } from '../lib/questions.ts'
 import { within } from '../lib/waiting.ts'
 import type { LeaveOptions } from './options.ts'
 import { confirmRemoval, sayJoinAddresses, weighRemoval } from './risks.ts'
@@ -13,52 +12,31 @@ import { confirmRemoval, sayJoinAddresses, weighRemoval } from './risks.ts'
 export async function removeDeadHost(host: Installation, agent: string, options: LeaveOptions): Promise<void> {
   const { name } = options
   const token = process.env.CONSUL_HTTP_TOKEN ?? ''
-  const ask = (...args: string[]): Promise<Answer> => askCluster(agent, args, token)
+  const ask: Ask = (question, args) => askCluster(agent, question, args, token)
   if (options.purges) fail(`--purge applies only to the local host; run scripts/leave.sh --purge on ${name}`)
   if (options.restoresDns)
     fail(`--restore-docker-dns does not apply to a host that is down; if ${name} is running, write ssh://${name}`)
-  if (!agent || !(await askCluster(agent, ['answers'])).yes)
+  if (!agent || !(await askCluster(agent, 'answers', {})))
     fail('the agent on this host is not responding; run this script on another member of the cluster')
-  if ((await ask('may', 'DELETE', '/v1/acl/token/00000000-0000-0000-0000-000000000001')).no)
+  const anyToken = '/v1/acl/token/00000000-0000-0000-0000-000000000001'
+  if ((await ask('may', { method: 'DELETE', path: anyToken, isStrict: false })) === false)
     fail(
       `removing a host from a secured cluster requires the management token. Run: CONSUL_HTTP_TOKEN=… scripts/leave.sh ${name}`,
     )
-  const found = await ask('find-host', name)
-  if (!found.yes) fail('cannot remove a host while the cluster has no leader; see docs/guides/backup-and-recovery.md')
-  const [state, ...details] = wordsOf(found.text)
-  if (state === 'alive')
+  const found = await ask('find-host', { host: name })
+  if (!found) fail('cannot remove a host while the cluster has no leader; see docs/guides/backup-and-recovery.md')
+  if (found.state === 'alive')
     fail(`${name} is still running; run scripts/leave.sh on that host, or "scripts/leave.sh ssh://${name}" here`)
-  if (state === 'unknown') fail(`the cluster has no host named "${name}". Its hosts are: ${details.join(' ')}`)
+  if (found.state === 'unknown')
+    fail(`the cluster has no host named "${name}". Its hosts are: ${found.members.join(', ')}`)
   say(`${name} is down. Its vote, services and tokens will be removed from the cluster`)
-  await sayWhatIf(agent, name, 'services locks', `without ${name}:`, token)
+  await sayWhatIf(agent, name, ['services', 'locks'], `without ${name}:`, token)
   confirmRemoval(options, `Remove ${name}?`, await weighRemoval(agent, name, token))
 
-  async function removeVote(): Promise<void> {
-    const { yes, text } = await ask('remove-server', ...details)
-    if (!yes) fail(`cannot remove the vote of ${name} at the moment: ${text}`)
-  }
-
-  async function removeMember(): Promise<void> {
-    let traces: string[] = []
-    const isRemoved = within(30, async () => {
-      const { yes, text } = await ask('remove-member', name)
-      traces = wordsOf(text)
-      return yes
-    })
-    if (await patiently(`waiting for ${name} to be removed`, isRemoved)) return
-    const [kind, first = 'unknown', server = 'unknown', node = 'unknown'] = traces
-    if (kind === 'tokens')
-      fail(
-        `${name} was removed, but its ${first} tokens were not, because the agent on this host is too old. Run scripts/upgrade.sh, then run this script again`,
-      )
-    fail(
-      `${name} has not been removed completely (member status: ${first}, server ID: ${server}, in the catalog: ${node}). Run this script again`,
-    )
-  }
-
+  const { serverId } = found
   const phases = [
-    phase(`Remove the vote of ${name}`, removeVote, details[0] !== '-'),
-    phase(`Remove the services and tokens of ${name}`, removeMember),
+    serverId === undefined ? [] : phase(`Remove the vote of ${name}`, () => removeVote(ask, name, serverId)),
+    phase(`Remove the services and tokens of ${name}`, () => removeMember(ask, name)),
   ]
   await applyPhases(phases.flat(), options.isDryRun)
   if (options.isDryRun) return
@@ -72,4 +50,33 @@ export async function removeDeadHost(host: Installation, agent: string, options:
       `if ${name} starts again, it will rejoin automatically. To prevent that, run scripts/leave.sh on ${name}, or delete Rollcall's volumes there`,
     )
   sayJoinAddresses(name)
+}
+
+async function removeVote(ask: Ask, name: string, serverId: string): Promise<void> {
+  const verdict = await ask('remove-server', { serverId })
+  if (!verdict?.ok)
+    fail(`cannot remove the vote of ${name} at the moment: ${verdict?.obstacle ?? 'the agent is not responding'}`)
+}
+
+async function removeMember(ask: Ask, name: string): Promise<void> {
+  let removal: Removal | undefined
+  const isRemoved = within(30, async () => {
+    removal = await ask('remove-member', { host: name })
+    return removal?.state === 'removed'
+  })
+  if (await patiently(`waiting for ${name} to be removed`, isRemoved)) return
+  if (removal?.state === 'has-tokens')
+    fail(
+      `${name} was removed, but its ${removal.tokens} tokens were not, because the agent on this host is too old. Run scripts/upgrade.sh, then run this script again`,
+    )
+  const {
+    status,
+    serverId = '-',
+    inCatalog,
+  } = removal?.state === 'incomplete'
+    ? removal.traces
+    : { status: 'unknown', serverId: 'unknown', inCatalog: 'unknown' }
+  fail(
+    `${name} has not been removed completely (member status: ${status}, server ID: ${serverId}, in the catalog: ${inCatalog}). Run this script again`,
+  )
 }

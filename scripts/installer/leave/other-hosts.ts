@@ -45,14 +45,8 @@ async function check(machine: Machine, { flags }: LeaveOptions): Promise<Examine
 /** While a removed host still has a vote, the next removal could cost the quorum, and --yes would not stop it. */
 async function awaitRemovals(host: ExaminedHost, removed: string[]): Promise<void> {
   if (removed.length === 0 || !host.isAgentRunning) return
-  if (
-    !(
-      await patiently(
-        'waiting for the cluster to confirm the removal',
-        askAgent(host, ['await-no-votes', 30, ...removed]),
-      )
-    ).yes
-  )
+  const confirmation = askAgent(host, 'await-no-votes', { hosts: removed, seconds: 30 })
+  if (!(await patiently('waiting for the cluster to confirm the removal', confirmation)))
     fail(
       `${host.machine.label} and the hosts after it were not changed, because the cluster has not confirmed the removal of ${removed.join(' ')}. Check "registry operator raft list-peers" on a member, and remove a remaining vote with "scripts/leave.sh NAME"`,
     )

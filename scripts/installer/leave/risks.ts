@@ -13,15 +13,16 @@ export async function weighRemoval(agent: string, name: string, token: string): 
     say(`warning: ${text}`)
     risk = summary
   }
-  const deployments = await askCluster(agent, ['deployments', name], token)
-  if (deployments.yes) warn(deployments.text, `${name} has containers that "docker rollcall" has deployed`)
-  const relay = await askCluster(agent, ['relay-risk', name], token)
-  if (relay.no) warn(relay.text)
-  const quorum = await askCluster(agent, ['removal-risk', name], token)
-  if (quorum.yes) say(quorum.text)
+  const deployments = await askCluster(agent, 'deployment-risk', { host: name }, token)
+  if (deployments?.ok === false)
+    warn(deployments.obstacle, `${name} has containers that "docker rollcall" has deployed`)
+  const relay = await askCluster(agent, 'relay-risk', { host: name }, token)
+  if (relay?.ok === false) warn(relay.obstacle)
+  const quorum = await askCluster(agent, 'removal-risk', { host: name }, token)
+  if (quorum?.ok) say(quorum.effect)
   else
     warn(
-      quorum.text ||
+      quorum?.obstacle ??
         `the cluster has no leader, so the vote of ${name} cannot be removed, and the other servers would still count it towards the quorum`,
     )
   return risk

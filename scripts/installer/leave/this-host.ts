@@ -88,7 +88,7 @@ async function examineMembership(host: Installation, agent: string, { isDryRun }
     )
   if (!agent || (hasExited(agent) && savedState(agent).hasLeft)) return {}
   if (!isDryRun) docker`start ${host.isInTunnel ? ownContainers(host, ['network']) : []} ${agent}`.run()
-  const answers = within(isDryRun ? 0 : 60, async () => (await askCluster(agent, ['answers'])).yes)
+  const answers = within(isDryRun ? 0 : 60, async () => (await askCluster(agent, 'answers', {})) === true)
   if (!(await patiently('waiting for the agent to respond', answers))) {
     const risk = `the agent on ${name} is not responding, so the cluster will keep its vote and tokens until you run "scripts/leave.sh ${name}" on another host`
     say(`warning: ${risk}`)
@@ -98,18 +98,20 @@ async function examineMembership(host: Installation, agent: string, { isDryRun }
   say(
     `${name} will leave the cluster. Its vote, services and tokens will be removed, followed by Rollcall's containers`,
   )
-  const { text: otherMember } = await askCluster(agent, ['other-member', name], token)
+  const members = await askCluster(agent, 'members', {}, token)
+  const otherMember = members?.find((each) => each.name !== name && each.status === 'alive')?.address ?? ''
   say('your own containers will keep running, but will no longer be registered as services')
-  if (!(await sayWhatIf(agent, name, 'services locks', `without ${name}:`, token))) {
-    const services = await askCluster(agent, ['services'], token)
-    if (services.yes) say(`services that have an instance on this host: ${services.text}`)
+  if (!(await sayWhatIf(agent, name, ['services', 'locks'], `without ${name}:`, token))) {
+    const services = await askCluster(agent, 'services', {}, token)
+    if (services?.length) say(`services that have an instance on this host: ${services.join(', ')}`)
   }
   return { token, otherMember, risk: await weighRemoval(agent, name, token) }
 }
 
 async function tokenForLeaving(agent: string): Promise<string> {
+  const request = { method: 'PUT', path: '/v1/agent/leave', isStrict: false } as const
   for (const token of ['', process.env.CONSUL_HTTP_TOKEN ?? ''])
-    if (!(await askCluster(agent, ['may', 'PUT', '/v1/agent/leave'], token)).no) return token
+    if ((await askCluster(agent, 'may', request, token)) !== false) return token
   fail(
     'the agent on this host is an older version, whose own token does not have permission to leave the cluster; use a token with agent:write, such as the management token: CONSUL_HTTP_TOKEN=… scripts/leave.sh',
   )
@@ -177,10 +179,10 @@ async function leaveCluster(agent: string, token: string): Promise<void> {
   const since = Math.floor(Date.now() / 1000)
   const timeout = 90
   docker`update --restart=no ${agent}`.must()
-  const { no, text } = await askCluster(agent, ['leave'], token)
-  if (no) {
+  const answer = await askCluster(agent, 'leave', {}, token)
+  if (answer?.ok === false) {
     docker`update --restart=unless-stopped ${agent}`.must()
-    fail(`the agent rejected the request to leave with HTTP status ${text}; see docker logs ${agent}`)
+    fail(`the agent rejected the request to leave with HTTP status ${answer.httpStatus}; see docker logs ${agent}`)
   }
   if (
     !(await patiently(

@@ -3,7 +3,8 @@ import { type InterfaceAddress, isOuterInterface, parseInterfaceAddress, routeFi
 import { command, when } from '../lib/command.ts'
 import { parseEnv, type Values } from '../lib/env-file.ts'
 import { Failure, fail } from '../lib/errors.ts'
-import { type Answer, answerOf, clusterCommand, type ProgramArguments } from '../lib/programs.ts'
+import { clusterAnswer, clusterCommand } from '../lib/programs.ts'
+import type { AnswerTo, ArgumentsOf, Question } from '../lib/questions.ts'
 import { hostTexts } from '../lib/scripts.ts'
 import { lastLine, linesOf } from '../lib/text.ts'
 import type { Machine } from './machine.ts'
@@ -184,11 +185,13 @@ export async function checkRequirementsOn(machine: Machine, wantsNetwork: boolea
 /** The command gets CONSUL_HTTP_TOKEN from the first line of its input, so that no list of processes shows the token. */
 export const withToken = command`sh -c 'read -r CONSUL_HTTP_TOKEN; export CONSUL_HTTP_TOKEN; exec "$@"' sh`
 
-/** Runs a command of `cluster.ts`. @param token replaces the agent's own token */
-export const askAgent = async ({ machine, agent }: ExaminedHost, args: ProgramArguments, token = ''): Promise<Answer> =>
-  answerOf(
-    'cluster',
-    await machine.run(command`${withToken} ${clusterCommand(agent, args)}`, {
-      input: `${token}\n${hostTexts.cluster}`,
-    }),
-  )
+/** Resolves to `undefined` if the agent does not answer. @param token replaces the agent's own token */
+export async function askAgent<Q extends Question>(
+  { machine, agent }: Pick<ExaminedHost, 'machine' | 'agent'>,
+  question: Q,
+  args: ArgumentsOf<Q>,
+  token = '',
+): Promise<AnswerTo<Q> | undefined> {
+  const program = command`${withToken} ${clusterCommand(agent, question, args)}`
+  return clusterAnswer<Q>(await machine.run(program, { input: `${token}\n${hostTexts.cluster}` }))
+}

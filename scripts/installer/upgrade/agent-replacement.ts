@@ -6,11 +6,9 @@ import type { Installation } from '../host/installation.ts'
 import { dropSavedRecursor } from '../host/name-servers.ts'
 import { patiently, say } from '../host/terminal.ts'
 import { fail } from '../lib/errors.ts'
+import type { HealthGoal } from '../lib/questions.ts'
 import { within } from '../lib/waiting.ts'
 import { type Builds, wayBack } from './builds.ts'
-
-/** `answers`: HTTP and DNS work. `votes`: the leader also reports the server as healthy. */
-type Goal = 'answers' | 'votes'
 
 export async function replaceAgent(host: Installation, builds: Builds, newImage: string): Promise<void> {
   const agent = host.container('registry')
@@ -23,7 +21,7 @@ export async function replaceAgent(host: Installation, builds: Builds, newImage:
   builds.keepForRollback('registry')
   await dropSavedRecursor(host)
   // An upgrade gives no leader to a cluster that has none.
-  const goal = (await askCluster(agent, ['has-leader'])).yes ? 'votes' : 'answers'
+  const goal = (await askCluster(agent, 'has-leader', {})) ? 'votes' : 'answers'
   await coverDns(host, [newImage, running], previous)
   const start = async (): Promise<string> =>
     (await host.up('-d', 'registry')) === undefined
@@ -56,12 +54,13 @@ async function coverDns(host: Installation, images: string[], previous: string):
   say(`DNS queries from containers on this host might fail for a few seconds: ${failure}`)
 }
 
-export async function agentObstacle(host: Installation, goal: Goal, seconds = 0): Promise<string> {
-  const { yes, text } = await askCluster(host.container('registry'), ['await-healthy', host.name, goal, seconds])
-  return yes ? '' : text || 'it is not responding'
+export async function agentObstacle(host: Installation, goal: HealthGoal, seconds = 0): Promise<string> {
+  const verdict = await askCluster(host.container('registry'), 'await-healthy', { host: host.name, goal, seconds })
+  if (!verdict) return 'it is not responding'
+  return verdict.ok ? '' : verdict.obstacle
 }
 
-export async function awaitAgent(host: Installation, goal: Goal): Promise<string> {
+export async function awaitAgent(host: Installation, goal: HealthGoal): Promise<string> {
   let obstacle = ''
   // A question ends early if the container exits, which Docker then starts again.
   await within(180, async () => {

@@ -28,13 +28,12 @@ export async function replaceTunnel(host: Installation, builds: Builds): Promise
     if (peers && !peers.ok) return reasonOf(peers)
     if (!wasHealthy) return ''
     // The other hosts accept an agent at its tunnel address only if the table has the host.
-    const row = await askCluster(host.container('registry'), [
-      'await-row',
-      host.name,
-      host.setting('NETWORK_ENDPOINT'),
-      timeoutSeconds,
-    ])
-    return row.yes ? awaitAgent(host, 'votes') : 'it has not added this host to the table of peers'
+    const hasRow = await askCluster(host.container('registry'), 'await-row', {
+      host: host.name,
+      endpoint: host.setting('NETWORK_ENDPOINT'),
+      seconds: timeoutSeconds,
+    })
+    return hasRow ? awaitAgent(host, 'votes') : 'it has not added this host to the table of peers'
   }
 
   const previous = builds.replaced('network')

@@ -3,18 +3,29 @@ import { askCluster } from '../host/agent.ts'
 import type { Installation } from '../host/installation.ts'
 import { say } from '../host/terminal.ts'
 import { fail } from '../lib/errors.ts'
-import type { Answer } from '../lib/programs.ts'
+import type { Ask, LockExemption } from '../lib/questions.ts'
+import { TurnLock } from '../lib/turn-lock.ts'
 import { pause, stopwatch } from '../lib/waiting.ts'
 
 const timeoutSeconds = 600
+const lockSeconds = 900
+
+const warnings: Partial<Record<LockExemption, string>> = {
+  'too-few-voters':
+    'the cluster has fewer than three voters, so writes will fail on all hosts while this agent is being replaced. The non-voting servers keep answering DNS queries',
+  'too-few':
+    'a cluster with fewer than three servers cannot tolerate a failure, so writes will fail while this agent is being replaced',
+}
 
 export class Turn {
-  readonly #host: Installation
-  /** Known before the session has the lock, so that an interruption at any time releases the lock. */
-  #session = ''
+  readonly #hostName: string
+  readonly #ask: Ask
+  readonly #lock: TurnLock
 
   constructor(host: Installation) {
-    this.#host = host
+    this.#hostName = host.name
+    this.#ask = (question, args) => askCluster(host.container('registry'), question, args)
+    this.#lock = new TurnLock(this.#ask, { host: host.name, purpose: 'upgrade', seconds: lockSeconds })
   }
 
   async take(): Promise<void> {
@@ -22,20 +33,18 @@ export class Turn {
     let silence: (() => number) | undefined
     // Most obstacles are gone within seconds.
     for (let nextReport = 3; ; await pause(1)) {
-      const { yes, no, text } = await this.#ask('await-turn', this.#host.name)
-      if (text === 'too-few-voters')
-        say(
-          'the cluster has fewer than three voters, so writes will fail on all hosts while this agent is being replaced. The non-voting servers keep answering DNS queries',
-        )
-      if (text === 'too-few')
-        say(
-          'a cluster with fewer than three servers cannot tolerate a failure, so writes will fail while this agent is being replaced',
-        )
-      if (yes && (text !== 'lock' || (await this.#lock()))) return
+      const turn = await this.#ask('await-turn', { host: this.#hostName, purpose: 'upgrade' })
+      if (turn?.state === 'needs-no-lock') {
+        const warning = warnings[turn.reason]
+        if (warning) say(warning)
+        return
+      }
+      if (turn?.state === 'needs-lock' && (await this.#lock.acquire())) return
       // An agent that stays silent is already lost to the cluster. One failed request does not show that.
-      silence = yes || no ? undefined : (silence ?? stopwatch())
+      silence = turn ? undefined : (silence ?? stopwatch())
       if (silence && silence() >= 10) return
-      const obstacle = yes ? 'cannot acquire the upgrade lock' : text || 'the agent on this host is not responding'
+      let obstacle = 'the agent on this host is not responding'
+      if (turn) obstacle = turn.state === 'blocked' ? turn.obstacle : 'cannot acquire the upgrade lock'
       if (elapsed() >= timeoutSeconds)
         fail(
           `stopped waiting after ${elapsed()} s: ${obstacle}. Nothing was changed on this host. Try again later, or run scripts/upgrade.sh --now to upgrade without waiting`,
@@ -46,19 +55,7 @@ export class Turn {
     }
   }
 
-  async release(): Promise<void> {
-    if (this.#session) await this.#ask('destroy-session', this.#session)
-    this.#session = ''
-  }
-
-  async #lock(): Promise<boolean> {
-    this.#session = (await this.#ask('create-session', this.#host.name)).text
-    if (this.#session && (await this.#ask('lock', this.#host.name, this.#session)).yes) return true
-    await this.release()
-    return false
-  }
-
-  #ask(...args: string[]): Promise<Answer> {
-    return askCluster(this.#host.container('registry'), args)
+  release(): Promise<void> {
+    return this.#lock.release()
   }
 }

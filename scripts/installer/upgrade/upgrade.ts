@@ -86,7 +86,7 @@ async function showChanges(host: Installation, { builds, newImage, replacesAgent
     await sayWhatIf(
       agent,
       host.name,
-      'services writes locks',
+      ['services', 'writes', 'locks'],
       `if the agent on ${host.name} were down for more than a few seconds:`,
     )
 }
@@ -125,7 +125,7 @@ async function returnDnsToAgent(host: Installation): Promise<void> {
         `a standby DNS server will answer DNS queries for up to ${standbyMinutes} minutes; run this script again to finish the upgrade`,
       )
     // The new agent answers with this host's containers once the registrator has seen them.
-    await askCluster(host.container('registry'), ['await-confirmed'])
+    await askCluster(host.container('registry'), 'await-confirmed', {})
   }
   await endStandby(host)
 }

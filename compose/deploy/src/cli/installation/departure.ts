@@ -71,7 +71,7 @@ export const examineDeparture = (name: string, { flags }: HostOptions, successor
       const remaining = members.filter((member) => member !== server)
       const [witness = fail('no other host is reachable; create a new cluster, and restore your backups there')] =
         members
-      const lacksQuorum = !(await within(10, async () => (await askAgent(witness, ['has-leader'])).yes))
+      const lacksQuorum = !(await within(10, async () => (await askAgent(witness, 'has-leader', {})) === true))
       if (
         lacksQuorum &&
         (isAlive || remaining.length > 1 || (await inRegistry(() => registry.status.peers())).value.length > 2)
@@ -145,7 +145,7 @@ export function lossPhases(departure: Departure, token: string): Phase[] {
           command`sh -c 'trap "" HUP PIPE; docker stop "$0" && output=$("$@" 2>&1); status=$?; docker start "$0"; echo "$output"; exit $status'
         ${agent} docker run --rm --volumes-from ${agent} --entrypoint registry rollcall/registry recover -yes -data-dir=/data`,
         )
-        if (!(await within(120, async () => (await askAgent(member, ['has-leader'])).yes)))
+        if (!(await within(120, async () => (await askAgent(member, 'has-leader', {})) === true)))
           fail(`${member.name} has not become the leader; see "docker logs ${agent}" there`)
       },
       lacksQuorum,
@@ -162,7 +162,7 @@ export function lossPhases(departure: Departure, token: string): Phase[] {
       ),
     ),
     phase(`Remove the vote and the tokens of ${name}`, async () => {
-      if ((await askAgent(member, ['find-host', name], token)).text.startsWith('unknown')) return
+      if ((await askAgent(member, 'find-host', { host: name }, token))?.state === 'unknown') return
       await machine.must(
         `remove ${name}`,
         command`${withToken} bash ${member.folder}/scripts/leave.sh --yes ${name}`,
@@ -192,9 +192,10 @@ export function leavingPhases(departure: Departure, { flags }: HostOptions): Pha
   const address = remnant ? memberAddress(remnant) : departure.address
   const guarded = address ? remaining.filter(({ hasUfw, settings }) => hasUfw && settings.NETWORK_TUNNEL !== 'yes') : []
   const uninstall = async (host: Server): Promise<void> => {
-    for (const question of remnant ? [] : ['removal-risk', 'relay-risk']) {
-      const { yes, no, text } = await askAgent(host, [question, name])
-      if (no || (!yes && question === 'removal-risk')) fail(text || 'the cluster has no leader')
+    for (const question of remnant ? [] : (['removal-risk', 'relay-risk'] as const)) {
+      const verdict = await askAgent(host, question, { host: name })
+      if (verdict?.ok === false) fail(verdict.obstacle)
+      if (!verdict && question === 'removal-risk') fail('the cluster has no leader')
     }
     await runScript(host, 'leave', command`--yes ${when(flags.has('purge'), '--purge')}`)
   }

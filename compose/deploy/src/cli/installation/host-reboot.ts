@@ -86,8 +86,9 @@ export async function rebootHosts(options: HostOptions): Promise<number> {
     phase(
       `Hand the work of ${host.name} over, reboot the host, and ${host.machine.target ? 'wait until it is back' : 'end, because it is this machine'}`,
       async () => {
-        const { yes, text } = await askAgent(host, ['await-turn', host.name])
-        if (!yes) fail(`${host.name} was not rebooted: ${text || 'its agent does not respond'}`)
+        const turn = await askAgent(host, 'await-turn', { host: host.name, purpose: 'reboot' })
+        if (!turn || turn.state === 'blocked')
+          fail(`${host.name} was not rebooted: ${turn?.obstacle ?? 'its agent does not respond'}`)
         await withCluster(async (cluster) => {
           await awaitScheduledJobs(cluster, host.name, Number(timeout))
           // Another user may have started a deployment since the plan was shown.
@@ -130,8 +131,8 @@ async function reboot(host: Server, timeout: number): Promise<string | undefined
       hasBooted = (await machine.must('read the boot ID', bootMark)) !== before
       if (!hasBooted) return 'the host has not shut down'
     }
-    const { yes, text } = await askAgent(host, ['await-healthy', name, 'votes', 5])
-    if (!yes) return `its agent is not healthy${text && ` (${text})`}`
+    const health = await askAgent(host, 'await-healthy', { host: name, goal: 'votes', seconds: 5 })
+    if (!health?.ok) return `its agent is not healthy${health ? ` (${health.obstacle})` : ''}`
     const inspection = docker`inspect --format '{{.Name}} {{.State.Status}} {{with index .State "Health"}}{{.Status}}{{end}}' ${running}`
     const states = linesOf((await machine.run(inspection)).text).map((line) => wordsOf(line.slice(1)))
     stopped = states.flatMap(([container = '', status]) => (status === 'exited' ? container : []))

@@ -4,7 +4,6 @@ import { docker } from 'rollcall-installer/lib/command'
 import { fail } from 'rollcall-installer/lib/errors'
 import { phase } from 'rollcall-installer/lib/phases'
 import { savedTokenFile } from 'rollcall-installer/lib/programs'
-import { wordsOf } from 'rollcall-installer/lib/text'
 import { askAgent } from 'rollcall-installer/remote/facts'
 import { changeSettings } from '../../resources/backups/backup-settings.ts'
 import { RecoveryHosts } from '../../resources/backups/recovery-hosts.ts'
@@ -65,7 +64,7 @@ export async function init(options: HostOptions): Promise<number> {
     phase(
       `Connect this machine to the cluster${isOtherCluster ? `, in place of the connection to ${former.entry}` : ''}`,
       async () => {
-        if (showsSecrets) await askAgent(seed, ['save-deploy-token', seed.name], setup.token)
+        if (showsSecrets) await askAgent(seed, 'save-deploy-token', { host: seed.name }, setup.token)
         await connectTo(hosts, setup.token, isPartial && !isOtherCluster ? former?.hosts : [])
         if (showsSecrets) password = await withCluster(backupPassword)
       },
@@ -92,8 +91,13 @@ export async function init(options: HostOptions): Promise<number> {
 
 async function hasUnlistedMembers(seed: Server, listed: readonly Server[]): Promise<boolean> {
   if (!seed.cluster) return false
-  const [, servers = ''] = wordsOf((await askAgent(seed, ['await-member', seed.name, '', 1, ''])).text)
-  return Number(servers) > listed.filter(({ agent }) => agent).length
+  const membership = await askAgent(seed, 'await-member', {
+    host: seed.name,
+    joins: false,
+    expectedServers: 1,
+    wasConnected: false,
+  })
+  return (membership?.servers ?? 0) > listed.filter(({ agent }) => agent).length
 }
 
 /** @param saved has the logins of the members that the command does not list */

@@ -44,7 +44,8 @@ export async function managementToken(
     fail(
       'expected the management token alone, found blanks, several lines or special characters; remove all other text',
     )
-  if ((await askAgent(member, ['may', 'PUT', '/v1/rollcall/security/join-token', 'strict'], token)).no)
+  const request = { method: 'PUT', path: '/v1/rollcall/security/join-token', isStrict: true } as const
+  if ((await askAgent(member, 'may', request, token)) === false)
     fail(`${purpose} requires the management token, but the given token lacks that permission. No host was changed`)
   return token
 }

@@ -186,8 +186,12 @@ export class Setup {
       phase(
         'Wait until the hosts have their votes',
         async () => {
-          const { yes, text } = await askAgent(seed, ['await-votes', 120, ...hosts.map(({ name }) => name)])
-          if (!yes) fail(text || `the agent on ${seed.name} does not respond, or the SSH connection was lost`)
+          const votes = await askAgent(seed, 'await-votes', { hosts: hosts.map(({ name }) => name), seconds: 120 })
+          if (!votes?.ok)
+            fail(
+              votes?.obstacles.join('\n') ??
+                `the agent on ${seed.name} does not respond, or the SSH connection was lost`,
+            )
         },
         this.#all.length > 1,
       ),
