@@ -191,6 +191,7 @@ export const testRows: readonly TestRow[] = [
   ['test/released/{cluster,data-directory,protection,read-replicas,rolling-upgrade}', 'release', 'released', 50],
   ['test/scripts/test-runner', 'release', 'packages', 30],
   ['test/scripts/resumed-run', 'release', 'packages', 90],
+  ['test/scripts/apt', 'release', 'install', 30],
   ['test/scripts/{debian,env-file,growth,node,offline}', 'release', 'install'],
 
   // Every week. Split a file that takes more than 900 seconds.

@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
-# Changes a host's system for "docker rollcall init" and "docker rollcall host". Runs as root.
+# Changes a host's system for "docker rollcall init" and "docker rollcall host". Runs as root, after the text of apt.sh.
 #
-#   docker | compose           installs Docker with Compose, or only Compose, on Debian or Ubuntu
+#   docker | compose           installs Docker with Compose and Buildx, or only Compose, on Debian or Ubuntu. Prints a line that
+#                              starts with "waiting: " when cloud-init or another program delays apt
 #   ufw [PORT...]              lets containers reach this host, and opens the ports to everyone
 #   allow|delete PORT PEER...  adds or deletes the rules of ufw for other hosts. PORT is the port of WireGuard
 #   vrrp PEER...               lets other entry hosts send VRRP packets
@@ -9,18 +10,36 @@
 #                              stops a site, and adds Traefik or HTTPS. After a failure, removes that part and starts the site again
 set -euo pipefail
 export DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=yes LC_ALL=C
-apt() { apt-get -qy -o DPkg::Lock::Timeout=300 "$@" </dev/null; }
+apt_log=/var/log/rollcall-apt.log wait_minutes=5
 is_available() { [[ $(apt-cache policy "^$1\$") == *'Candidate: '[0-9]* ]]; }
+first_available() { for each; do ! is_available "$each" || { echo "$each" && return; }; done; false; }
+fail_with_apt() { explain_apt_failure "$apt_log" "$@" >&2 && echo "The output of apt is in $apt_log" >&2 && exit 1; }
+
+# On a new server, cloud-init writes apt's sources and installs packages. A long script of the user may follow, so the timeout is no failure.
+await_cloud_init() {
+  local waited
+  for ((waited = 0; waited < 60 * wait_minutes; waited += 5)); do
+    [[ $(cloud-init status 2>/dev/null) == *'status: running'* ]] || break
+    ((waited > 0)) || echo "waiting: cloud-init still sets up this server; waiting for up to $wait_minutes minutes"
+    sleep 5
+  done
+}
 
 case $1 in
   docker | compose)
-    # An interrupted installation would block the next one. On a new server, the first automatic update may hold the lock of the lists.
-    dpkg --configure -a </dev/null || true
-    apt update || { sleep 30 && apt update; }
-    packages=(iproute2)
-    [[ $1 == compose ]] || for each in docker.io docker-cli apparmor ca-certificates; do ! is_available $each || packages+=("$each"); done
-    for each in docker-compose-plugin docker-compose-v2 docker-compose; do ! is_available $each || break; done
-    apt install --no-install-recommends --no-remove --no-upgrade "${packages[@]}" "$each"
+    await_cloud_init
+    : >"$apt_log"
+    # An interrupted installation would block the next one.
+    dpkg --configure -a </dev/null &>/dev/null || true
+    apt_update "$apt_log" $wait_minutes || fail_with_apt
+    packages=(iproute2 "$(first_available docker-compose-plugin docker-compose-v2 || echo docker-compose)")
+    if [[ $1 == docker ]]; then
+      packages+=(docker.io)
+      for each in docker-cli apparmor ca-certificates; do ! is_available $each || packages+=("$each"); done
+      # Without Buildx, Docker 23 and later have only the deprecated classic builder.
+      ! buildx=$(first_available docker-buildx-plugin docker-buildx) || packages+=("$buildx")
+    fi
+    apt_get "$apt_log" $wait_minutes install --no-install-recommends --no-remove --no-upgrade "${packages[@]}" || fail_with_apt "${packages[@]}"
     [[ $1 == compose ]] || systemctl enable --now docker
     ;;
   ufw)

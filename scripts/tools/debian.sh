@@ -14,6 +14,7 @@
 # apt does the downloading, so its configuration (mirror, proxy) and its signature checks hold.
 
 source "$(dirname "${BASH_SOURCE[0]}")/../host/progress.sh"
+source "$(dirname "${BASH_SOURCE[0]}")/../host/apt.sh"
 
 debian_need() {
   local install=$1 missing
@@ -49,11 +50,11 @@ debian_choices() {
 }
 
 debian_install() {
-  local log deadline=$((SECONDS + 900))
+  local log wait_minutes=15
   log=$(mktemp --tmpdir rollcall-install.XXXXXX) || return 1
   echo "installing $* (Debian packages; their services will not be started)" >&2
-  if ! patiently 'installing them' debian_install_updated "$@"; then
-    tail -n 10 "$log" >&2
+  if ! patiently 'installing them' debian_install_updated "$@" >&2; then
+    explain_apt_failure "$log" $(debian_choices "$@") >&2
     echo "could not install $*; the output of apt is in $log" >&2
     return 1
   fi
@@ -63,14 +64,16 @@ debian_install() {
 # Images of systems come without package lists, and old lists name versions that the mirror has no more.
 debian_install_updated() {
   if compgen -G '/var/lib/apt/lists/*_Packages*' >/dev/null && debian_install_listed "$@"; then return 0; fi
-  debian_apt_get update && debian_install_listed "$@"
+  ! grep -q '^E: Could not get lock' "$log" || return 1
+  : >"$log"
+  apt_update "$log" $wait_minutes && debian_install_listed "$@"
 }
 
 debian_install_listed() {
   # apt runs these two while it has the lock, so that they concern nobody else's packages. systemd enables what its presets say, and
   # starts what is enabled; the policy is for systems that run without it.
   local preset=/run/systemd/system-preset/00-rollcall.preset policy=/usr/sbin/policy-rc.d
-  debian_apt_get install --no-install-recommends \
+  apt_get "$log" $wait_minutes install --no-install-recommends \
     -o "DPkg::Pre-Invoke::=mkdir -p ${preset%/*}; echo 'disable *' >$preset
       [ -e $policy ] || install -m 755 /dev/stdin $policy <<'END'
 #!/bin/sh
@@ -78,17 +81,6 @@ debian_install_listed() {
 exit 101
 END" \
     -o "DPkg::Post-Invoke::=rm -f $preset; ! grep -qs Rollcall $policy || rm $policy" $(debian_choices "$@")
-}
-
-# Waits while other programs hold one of apt's locks, as new servers do in their first minutes. apt itself would wait for dpkg's alone.
-debian_apt_get() {
-  local lock said=''
-  until DEBIAN_FRONTEND=noninteractive LC_ALL=C.UTF-8 apt-get -y "$@" </dev/null >>"$log" 2>&1; do
-    lock=$(tail -n 4 "$log" | grep -o 'Could not get lock.*') && ((SECONDS < deadline)) || return 1
-    [[ -n $said ]] || echo "  waiting for another program that uses apt: $lock" >&2
-    said=yes
-    sleep 1
-  done
 }
 
 debian_mirror() {

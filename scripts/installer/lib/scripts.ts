@@ -7,7 +7,7 @@ export const hostTexts = {
   cluster: read('cluster.ts'),
   examine: read('examine-host.sh'),
   localEngine: read('local-engine.sh'),
-  prepare: read('prepare-host.sh'),
+  prepare: read('apt.sh') + read('prepare-host.sh'),
   probes: read('probes.ts'),
   requirements: read('requirements.sh'),
   writeFile: read('write-file.sh'),
