@@ -6,6 +6,8 @@ import { type Condition, NoticeDebouncer } from 'registry/notice-debouncer'
 import { roleOf } from './active-host.ts'
 import { challengeRelay, relayPort } from './challenge-relay.ts'
 import { type EntryContext, repeat, watchWait } from './context.ts'
+import { DeployedSites } from './deployed-sites.ts'
+import { fallbackPages, fallbackPort } from './fallback-pages.ts'
 import { runHook, saveHookResult } from './hook.ts'
 import { type ProxyAddress, ProxyHealth } from './proxy-request.ts'
 import { register } from './registration.ts'
@@ -30,6 +32,9 @@ const checkId = `service:${entryService}`
 export async function runProxyCompanion(context: EntryContext, settings: ProxySettings): Promise<void> {
   const companion = new ProxyCompanion(context, settings)
   challengeRelay(() => companion.proxies).listen(relayPort)
+  const sites = new DeployedSites(context.client, () => performance.now())
+  fallbackPages(sites).listen(fallbackPort)
+  void repeat(context, 'read the deployed sites', () => sites.refresh().then(() => siteIntervals.usual))
   // The loops may be waiting for a response or for the hook.
   void companion.run()
   await new Promise((resolve) => context.signal.addEventListener('abort', resolve))

@@ -7,7 +7,9 @@ import { entryNotices, siteCheckKey, siteName, sitesInTags } from 'registry/entr
 import type { Millis } from 'registry/model'
 import type { Condition } from 'registry/notice-debouncer'
 import { typedTruth } from 'registry/typed-values'
+import { missingRoutePage, unavailablePage } from './fallback-pages.ts'
 import { requestProxy } from './proxy-request.ts'
+import { routedServices } from './routed-services.ts'
 
 interface Site {
   url: string
@@ -23,7 +25,8 @@ interface ProxyPorts {
   https: number | undefined
 }
 
-const missingRoutePage = '404 page not found\n'
+/** The responses to a request without a route, by status. */
+const routelessPages: Readonly<Record<number, string>> = { 404: missingRoutePage, 503: unavailablePage }
 const responseTimeout: Millis = 5_000
 /** A new site needs some time for its first certificate. */
 const certificateGracePeriod: Millis = 120_000
@@ -31,19 +34,19 @@ const certificateGracePeriod: Millis = 120_000
 const lifetimeLeftMin = 1 / 9
 
 /** Works without a leader. */
-export async function findSites({ catalog }: Pick<Client, 'catalog'>): Promise<Site[]> {
-  const { value: services } = await catalog.services({ stale: true })
+export async function findSites(client: Client): Promise<Site[]> {
   const sites = new Map<string, Site>()
-  for (const [service, allTags] of Object.entries(services)) {
-    if (!allTags.some((tag) => /^traefik\.http\.routers\./i.test(tag))) continue
-    for (const { ServiceTags, ServiceMeta } of (await catalog.service(service, { stale: true })).value)
-      for (const url of sitesInTags(ServiceTags ?? []))
-        sites.set(url, { url, service, setting: ServiceMeta?.[siteCheckKey]?.trim() ?? '' })
-  }
+  for (const { name: service, instances } of await routedServices(client))
+    for (const { Service } of instances)
+      for (const url of sitesInTags(Service.Tags ?? []))
+        sites.set(url, { url, service, setting: Service.Meta?.[siteCheckKey]?.trim() ?? '' })
   return [...sites.values()]
 }
 
-/** Any status below 500 counts as a response of the site, except 404 for a path that the user has chosen. */
+/**
+ * Any status below 500 counts as a response of the site, except 404 for a path that the user has chosen. A missing route is a failure
+ * only for such a path, because the diagnosis knows whether a container is missing or is still starting.
+ */
 export async function checkSite({ url, service, setting }: Site, proxy: ProxyPorts, now: Millis): Promise<Condition[]> {
   if (typedTruth(setting).value === false) return []
   const { protocol, hostname: site, pathname } = new URL(url)
@@ -56,13 +59,11 @@ export async function checkSite({ url, service, setting }: Site, proxy: ProxyPor
     const response = await requestProxy({ ...target, site, path, timeout: responseTimeout })
     const certificate = target.isHttps ? (response.socket as TLSSocket).getPeerX509Certificate() : undefined
     const { statusCode = 0, headers } = response
-    const mayLackRoute =
-      statusCode === 404 &&
-      Number(headers['content-length']) === missingRoutePage.length &&
-      (await text(response)) === missingRoutePage
+    const page = routelessPages[statusCode]
+    const mayLackRoute = Number(headers['content-length']) === page?.length && (await text(response)) === page
     response.destroy()
     const reason = certificate && certificateFault(certificate, site, now)
-    const hasFailed = statusCode >= 500 || (statusCode === 404 && setting.startsWith('/'))
+    const hasFailed = mayLackRoute || statusCode === 404 ? setting.startsWith('/') : statusCode >= 500
     return [
       ...(hasFailed ? [failure(`responds with status ${statusCode}`)] : []),
       ...(mayLackRoute && !hasFailed ? [{ ...about, kind: entryNotices.route }] : []),

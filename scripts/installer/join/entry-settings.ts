@@ -28,7 +28,8 @@ export interface EntryPlan extends EntrySettings {
 }
 
 /** Traefik has one file provider. If the user's options take that provider, Rollcall cannot add its routes. */
-export const hasOwnRoutes = (host: Installation): boolean => !/providers\.file/i.test(host.setting('TRAEFIK_OPTIONS'))
+export const hasOwnRoutes = (host: Pick<Installation, 'setting'>): boolean =>
+  !/providers\.file/i.test(host.setting('TRAEFIK_OPTIONS'))
 
 /** Undefined for a host without Traefik. */
 export function planEntry(run: Joining): EntryPlan | undefined {

@@ -86,11 +86,15 @@ export function stopTraefik(host: Installation): void {
 const containerOptions = (host: Installation, { email, acmeCaFile, dnsProvider, dnsCredentials }: EntryPlan): Command =>
   command`--restart unless-stopped -p 80:80 -e SERVICE_IGNORE=1 --security-opt no-new-privileges:true --log-driver json-file --log-opt max-size=10m
     ${when(host.isSecure, command`-v ${host.project}_client-credentials:/credentials:ro -e CONSUL_HTTP_TOKEN_FILE=/credentials/token`)}
-    ${when(email, command`-p 443:443 -v ${host.project}_traefik-acme:/acme`, when(hasOwnRoutes(host) && !dnsProvider, '-e', 'ENTRY_HTTPS=yes'))}
+    ${when(email, command`-p 443:443 -e ENTRY_WEBSECURE=yes -v ${host.project}_traefik-acme:/acme`, when(hasOwnRoutes(host) && !dnsProvider, '-e', 'ENTRY_HTTPS=yes'))}
     ${when(email && acmeCaFile, command`--security-opt label=disable -v ${acmeCaFile}:/acme-ca.pem:ro -e LEGO_CA_CERTIFICATES=/acme-ca.pem`)}
     ${when(dnsCredentials, '--env-file', entryPath(host, 'dnsCredentials'))}`
 
-function flagsOf(host: Installation, { email, acmeServer, dnsProvider }: EntryPlan, agent: string): string[] {
+export function flagsOf(
+  host: Pick<Installation, 'setting'>,
+  { email, acmeServer, dnsProvider }: Pick<EntryPlan, 'email' | 'acmeServer' | 'dnsProvider'>,
+  agent: string,
+): string[] {
   const flags: string[] = []
   const hasRoutes = hasOwnRoutes(host)
   const set = (section: string, ...settings: (string | false)[]): unknown =>

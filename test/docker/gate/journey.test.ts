@@ -97,7 +97,7 @@ describe('the journey of a site on three hosts', () => {
     await cluster.moveAddressTo(owner)
     await cluster.untilProxiesReady()
     let savedRows: string[] = []
-    const { lostSeconds } = await underVisitors(async () => {
+    const { failed, lostSeconds } = await underVisitors(async () => {
       await backUp()
       const backedUpAt = Date.now()
       savedRows = await until('an upload follows the backup', () => {
@@ -111,6 +111,10 @@ describe('the journey of a site on three hosts', () => {
     const rows = new Set(site.inventory().rows)
     assert.deepEqual(
       savedRows.filter((name) => !rows.has(name)),
+      [],
+    )
+    assert.deepEqual(
+      failed.filter(({ failure }) => failure === 'status 404'),
       [],
     )
     assert.equal(site.roles().owner, standby)

@@ -1,0 +1,176 @@
+/**
+ * An entry host on loopback: a real agent, Traefik with the installer's flags and routes, Pebble, and the sidecar's servers.
+ * The sidecar's parts run in this process, on a clock that the test can advance.
+ */
+import { execFileSync } from 'node:child_process'
+import type { X509Certificate } from 'node:crypto'
+import { once } from 'node:events'
+import { readFileSync, writeFileSync } from 'node:fs'
+import { createServer, type IncomingHttpHeaders, type RequestListener, type Server } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import { text } from 'node:stream/consumers'
+import type { TLSSocket } from 'node:tls'
+import { connect } from 'registry/connect'
+import type { Millis } from 'registry/model'
+import { Cluster, Process } from '../../registry/test/processes/cluster.ts'
+import { flagsOf } from '../../scripts/installer/join/traefik.ts'
+import { freePort } from '../../test/free-port.ts'
+import { until } from '../../test/until.ts'
+import { challengeRelay, relayPort } from '../src/entry/challenge-relay.ts'
+import { DeployedSites } from '../src/entry/deployed-sites.ts'
+import { fallbackPages, fallbackPort } from '../src/entry/fallback-pages.ts'
+import { ProxyHealth, requestProxy } from '../src/entry/proxy-request.ts'
+import { withAddressTag } from '../src/services/traefik-labels.ts'
+
+interface Page {
+  status: number | undefined
+  headers: IncomingHttpHeaders
+  body: string
+  certificate: X509Certificate | undefined
+}
+
+const root = `${import.meta.dirname}/../..`
+export const loopback = '127.0.0.1'
+const portNames = ['http', 'https', 'ownChallenges', 'acme', 'acmeManagement', 'dns', 'dnsManagement'] as const
+
+export class LoopbackEntry {
+  /** Traefik and the sidecar use the agent of host1. */
+  readonly cluster = new Cluster(2)
+  readonly client = connect({ timeout: 5_000 }, { CONSUL_HTTP_ADDR: `${this.cluster.host(1).address}:8500` })
+  readonly clock = (): Millis => performance.now() + this.#skippedTime
+  readonly sites = new DeployedSites(this.client, this.clock)
+  readonly ports = {} as Record<(typeof portNames)[number], number>
+  readonly #processes: Process[] = []
+  readonly #servers: Server[] = []
+  #skippedTime: Millis = 0
+
+  async start(): Promise<void> {
+    for (const name of portNames) this.ports[name] = await freePort()
+    await this.cluster.begin()
+    await this.#startPebble()
+    await this.#startTraefik()
+  }
+
+  async stop(): Promise<void> {
+    for (const server of this.#servers) server.close().closeAllConnections()
+    await Promise.all(this.#processes.map((each) => each.killNow()))
+    await this.cluster.end()
+  }
+
+  advance(time: Millis): void {
+    this.#skippedTime += time
+  }
+
+  /** Registers a container with one router. Its page is its ID. */
+  async run(
+    id: string,
+    rule: string,
+    { labels = [], respond }: { labels?: string[]; respond?: RequestListener } = {},
+  ): Promise<void> {
+    const [Name = ''] = id.split('-')
+    const Port = await this.listen(createServer(respond ?? ((_, response) => response.end(id))))
+    const tags = [`rule=${rule}`, ...labels].map((label) => `traefik.http.routers.${Name}.${label}`)
+    const Tags = withAddressTag(['traefik.enable=true', ...tags], `${loopback}:${Port}`)
+    const Check = { TTL: '1h', Status: 'passing' } as const
+    await this.client.agent.registerService({ ID: id, Name, Address: loopback, Port, Tags, Check })
+  }
+
+  async visit(site: string, path = '/'): Promise<Page> {
+    const target = { host: loopback, port: this.ports.https, isHttps: true }
+    const response = await requestProxy({ ...target, site, path, timeout: 30_000 })
+    const certificate = (response.socket as TLSSocket).getPeerX509Certificate()
+    return { status: response.statusCode, headers: response.headers, body: await text(response), certificate }
+  }
+
+  untilStatus(status: number, site: string, path = '/'): Promise<Page> {
+    return until(`${site}${path} responds with status ${status}`, async () => {
+      const page = await this.visit(site, path)
+      return page.status === status ? page : undefined
+    })
+  }
+
+  async hasCertificate(site: string): Promise<boolean> {
+    return (await this.visit(site)).certificate?.issuer.includes('Pebble') === true
+  }
+
+  async addRecord(host: string, address = loopback): Promise<void> {
+    const body = JSON.stringify({ host, addresses: [address] })
+    await fetch(`http://${loopback}:${this.ports.dnsManagement}/add-a`, { method: 'POST', body })
+  }
+
+  /** @returns the port */
+  async listen(server: Server): Promise<number> {
+    this.#servers.push(server)
+    await once(server.listen(0, loopback), 'listening')
+    return (server.address() as AddressInfo).port
+  }
+
+  #spawn(program: string, args: string[], environment: Record<string, string> = {}): Process {
+    const started = new Process(args, program, environment, this.cluster.folder)
+    this.#processes.push(started)
+    return started
+  }
+
+  async #startPebble(): Promise<void> {
+    const { ports, cluster } = this
+    execFileSync('bash', ['-c', 'source scripts/tools/debian.sh && debian_need yes pebble:pebble openssl:openssl'], {
+      cwd: root,
+    })
+    const subject = ['-subj', '/CN=acme', '-addext', `subjectAltName=IP:${loopback}`]
+    const request = [
+      'req',
+      '-x509',
+      '-newkey',
+      'rsa:2048',
+      '-nodes',
+      ...subject,
+      '-keyout',
+      'acme.key',
+      '-out',
+      'acme.pem',
+    ]
+    execFileSync('openssl', request, { cwd: cluster.folder, stdio: 'ignore' })
+    const pebble = {
+      listenAddress: `${loopback}:${ports.acme}`,
+      managementListenAddress: `${loopback}:${ports.acmeManagement}`,
+      httpPort: ports.http,
+      tlsPort: ports.https,
+      certificate: 'acme.pem',
+      privateKey: 'acme.key',
+    }
+    writeFileSync(`${cluster.folder}/pebble.json`, JSON.stringify({ pebble }))
+    const dns = `${loopback}:${ports.dns}`
+    const unused = ['-http01', '-https01', '-tlsalpn01', '-defaultIPv4', '-defaultIPv6'].flatMap((flag) => [flag, ''])
+    this.#spawn('pebble-challtestsrv', ['-dns01', dns, '-management', `${loopback}:${ports.dnsManagement}`, ...unused])
+    const environment = { PEBBLE_VA_NOSLEEP: '1', PEBBLE_WFE_NONCEREJECT: '0', PEBBLE_AUTHZREUSE: '0' }
+    await this.#spawn('pebble', ['-config', 'pebble.json', '-dnsserver', dns], environment).showsLine('Listening on')
+    await until('the DNS server responds', () => this.addRecord('ready.test').then(() => true))
+  }
+
+  async #startTraefik(): Promise<void> {
+    const { ports, cluster } = this
+    const proxy = { host: loopback, port: ports.http }
+    const replacements = {
+      [`rollcall-entry:${relayPort}`]: `${loopback}:${await this.listen(challengeRelay(() => [proxy]))}`,
+      [`rollcall-entry.rollcall-proxy.:${fallbackPort}`]: `${loopback}:${await this.listen(fallbackPages(this.sites))}`,
+      '127.0.0.1:8099': `${loopback}:${ports.ownChallenges}`,
+      '=:80': `=${loopback}:${ports.http}`,
+      '=:443': `=${loopback}:${ports.https}`,
+      '=/rollcall-routes.yml': '=routes.yml',
+      '=/acme/': '=',
+    }
+    const onLoopback = (original: string): string =>
+      Object.entries(replacements).reduce((result, [from, to]) => result.replaceAll(from, to), original)
+    writeFileSync(
+      `${cluster.folder}/routes.yml`,
+      onLoopback(readFileSync(`${root}/compose/traefik-routes.yml`, 'utf8')),
+    )
+    const entry = { email: 'you@example.com', acmeServer: `https://${loopback}:${ports.acme}/dir`, dnsProvider: '' }
+    const options = '--global.checknewversion=false --log.nocolor=true'
+    const flags = flagsOf({ setting: () => options }, entry, `${cluster.host(1).address}:8500`).map(onLoopback)
+    const program = execFileSync(`${root}/scripts/tools/peer-traefik.sh`, { encoding: 'utf8' }).trim()
+    this.#spawn(program, flags, { ENTRY_HTTPS: 'yes', ENTRY_WEBSECURE: 'yes', LEGO_CA_CERTIFICATES: 'acme.pem' })
+    const health = new ProxyHealth(proxy)
+    await until('Traefik responds', () => health.check())
+  }
+}
