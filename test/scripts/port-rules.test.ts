@@ -36,7 +36,7 @@ describe('the rules of the ports that follow a service', () => {
       { table: 'nat', name: 'TEST-SOURCE', rules: rules.source },
       { table: 'nat', name: 'TEST-DESTINATION', rules: rules.destination },
     ]
-    const linesOf = ({ name, rules }) => rules.map((rule) => `-A ${name} ${rule}`)
+    const linesOf = (chain: (typeof chains)[number]) => chain.rules.map((rule) => `-A ${chain.name} ${rule}`)
     const input = chains.flatMap((chain) => [`*${chain.table}`, `:${chain.name} - [0:0]`, ...linesOf(chain), 'COMMIT'])
     const saved = execFileSync('unshare', [...namespaces, 'sh', '-c', 'iptables-restore --noflush && iptables-save'], {
       input: `${input.join('\n')}\n`,
