@@ -3,7 +3,7 @@ import { readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { deployRules as installerRules } from '../../../scripts/host/cluster.ts'
 import { assertMentions, mentioning } from '../../../test/mentions.ts'
-import { choicesOf } from '../src/cli/access/connect.ts'
+import { choicesOf, parseConnectArguments } from '../src/cli/access/connect.ts'
 import { tunnelUrl } from '../src/cli/access/discovery.ts'
 import { enroll } from '../src/cli/access/enrollment.ts'
 import { parseSshUrl } from '../src/cli/access/host-access.ts'
@@ -254,7 +254,11 @@ describe("the plugin's access to a cluster", () => {
     const reconnect = async (saved: string, token: string, ...words: string[]) => {
       await writeSettings(double.environment, { entry: saved, hosts: [{ name: 'host2', url: saved }], token })
       const logins = double.newLogins()
-      return enroll(double.environment, logins, await choicesOf(double.environment, logins, words))
+      return enroll(
+        double.environment,
+        logins,
+        await choicesOf(double.environment, logins, parseConnectArguments(words, {})),
+      )
     }
 
     for (const word of ['admin@192.0.2.2', 'host2=admin@192.0.2.2'])

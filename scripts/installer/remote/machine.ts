@@ -9,6 +9,7 @@ import { fail } from '../lib/errors.ts'
 import { throwIfInterrupted } from '../lib/interruption.ts'
 import { hostTexts } from '../lib/scripts.ts'
 import { lastLine, linesOf } from '../lib/text.ts'
+import { isKeyRefusal, jumpAttempts, type KeyFiles, keyAttempts, reasonIn, withKeyAdvice } from './ssh-keys.ts'
 
 const reader =
   'PATH=$PATH:/usr/sbin:/sbin; read -r count; while ((count-- > 0)) && IFS= read -rd "" word; do set -- "$@" "$word"; done; exec "$@"'
@@ -27,6 +28,12 @@ export function parseTargets(words: readonly string[]): string[] {
   return [...new Set(words)]
 }
 
+interface Route {
+  jump?: string
+  /** Absent for a command without `--identity`. */
+  keyFiles?: KeyFiles
+}
+
 const connected = new Set<Machine>()
 process.on('exit', () => {
   for (const machine of connected) machine.disconnect()
@@ -38,18 +45,40 @@ export class Machine {
   readonly label: string
   /** Set if commands run with sudo. */
   sudo: { password?: string } | undefined
-  readonly #sshOptions: readonly string[]
+  readonly #route: Route
+  /** The options of the latest login. */
+  #sshOptions: readonly string[] = []
   #folder = ''
 
-  constructor(target: string, sshOptions: readonly string[] = []) {
+  constructor(target: string, route: Route = {}) {
     this.target = target
     this.label = target || 'this host'
-    this.#sshOptions = sshOptions
+    this.#route = route
   }
 
   /** ssh may ask questions on the terminal. */
   async connect(): Promise<void> {
     if (!this.target || connected.has(this)) return
+    const { jump = '', keyFiles } = this.#route
+    const files = keyFiles?.usable ?? []
+    const attempts = jumpAttempts(jump, files).flatMap((first) => keyAttempts(files).map((last) => [...first, ...last]))
+    let reason = ''
+    for (const options of attempts) {
+      const failure = await this.#logIn(options)
+      if (failure === undefined) return
+      // With ControlPersist, ssh discards the jump host's message, which may be a refusal.
+      const hasJumpFailed = jump !== '' && failure.includes('Connection closed')
+      if (!hasJumpFailed || !isKeyRefusal(reason)) reason = failure
+      if (!hasJumpFailed && !isKeyRefusal(failure)) break
+      throwIfInterrupted()
+    }
+    const user = command`id -un`.text()
+    fail(`${withKeyAdvice(reason, keyFiles)} ("ssh ${this.target}" must work for ${user} on this host)`)
+  }
+
+  /** @returns ssh's reason if the login fails */
+  async #logIn(sshOptions: readonly string[]): Promise<string | undefined> {
+    this.#sshOptions = sshOptions
     // Not in TMPDIR, because the path of a socket must be short.
     this.#folder = mkdtempSync('/tmp/rollcall-ssh.')
     connected.add(this)
@@ -59,12 +88,12 @@ export class Machine {
     const { ok, errors } = await this.#ssh(options, 'true')
       .start({ stdout: log, stderr: log })
       .finally(() => closeSync(log))
-    if (ok) return
-    const reason = lastLine(readFileSync(`${this.#folder}/errors`, 'utf8')).trim()
+    if (ok) return undefined
+    const reason = reasonIn(readFileSync(`${this.#folder}/errors`, 'utf8')).trim()
     this.disconnect()
     if (errors.includes('ENOENT'))
       fail('the ssh command is not installed; on Debian, run: apt-get install -y openssh-client')
-    fail(`${reason} ("ssh ${this.target}" must work for ${command`id -un`.text()} on this host)`)
+    return reason
   }
 
   disconnect(): void {

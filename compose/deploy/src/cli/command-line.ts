@@ -5,7 +5,8 @@ export const summary = 'Run Compose projects across the hosts of a Rollcall clus
 
 /** What `[OPTIONS]` stands for in a usage line. */
 export const setupOptions = `[--yes] [--dry-run] [--https EMAIL] [--with PROGRAM] [--floating-ip ADDRESS] [--entry-hook FILE] [--hook-settings FILE]
-  [--load-balancer] [--dns-challenge PROVIDER] [--dns-credentials FILE] [--switch-over] [--subnet NETWORK] [--archive FILE] [--token-file FILE]`
+  [--load-balancer] [--dns-challenge PROVIDER] [--dns-credentials FILE] [--switch-over] [--subnet NETWORK] [--archive FILE] [--token-file FILE]
+  [--identity FILE]`
 
 /** The usage line, the summary and further paragraphs. `completion.ts` reads the options and operands from the usage line. */
 export const commands = {
@@ -28,16 +29,20 @@ Run the command again to continue after an interruption, or to change the option
                             10.0.0.0/24. Default: the addresses at which you log in
   --archive FILE            Install rollcall-docker-VERSION.tar, for hosts without internet access
   --token-file FILE         Read the management token from this file, or from standard input with "-"
+  -i, --identity FILE       Log in with this SSH key file, also in later commands
   --dry-run                 Only show the plan
   -y, --yes                 Do not ask for confirmation`,
   ],
   connect: [
-    '[--no-context] [[USER@]HOST] [NAME=URL...]',
+    '[--no-context] [--identity FILE] [[USER@]HOST] [NAME=URL...]',
     'Connect to a cluster through any of its hosts',
     `Logs in to every host with ssh, saves the settings, and creates the context "rollcall".
 Without a host, checks the saved cluster again, or connects to the cluster of this host.
 NAME=URL sets how to reach a member: [USER@]HOST, ssh://[USER@]HOST[:PORT], unix:///PATH,
 or none if the member has no Docker.`,
+    `Options:
+  -i, --identity FILE   Log in with this SSH key file, also in later commands. "" forgets the saved files
+  --no-context          Do not create the context`,
   ],
   disconnect: ['', 'Remove the saved settings and the context'],
   compose: ['ARGS...', 'Run Docker Compose on all hosts'],
@@ -172,6 +177,7 @@ To give a project standbys, add "x-rollcall: {failover: true}" to its Compose fi
   --recover           With "remove" or "replace", continue after the loss of one of two hosts
   --timeout SECONDS   With "reboot", wait this long for each host. Default: 600
   --archive FILE      With "upgrade", install rollcall-docker-VERSION.tar
+  -i, --identity FILE With "add", "replace" or "upgrade", log in with this SSH key file, also in later commands
   --dry-run           Only show the plan
   -y, --yes           Do not ask for confirmation`,
   ],
@@ -217,7 +223,7 @@ export const hostUsages: ReadonlyMap<string, string> = new Map([
   ['remove', '[--yes] [--dry-run] [--purge] [--recover] [--token-file FILE] HOST'],
   ['replace', '[OPTIONS] [--purge] [--recover] HOST'],
   ['reboot', '[--yes] [--dry-run] [--all] [--timeout SECONDS] [HOST...]'],
-  ['upgrade', '[--yes] [--dry-run] [--archive FILE] [HOST...]'],
+  ['upgrade', '[--yes] [--dry-run] [--archive FILE] [--identity FILE] [HOST...]'],
 ])
 
 export type Command = keyof typeof commands

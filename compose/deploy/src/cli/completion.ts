@@ -22,11 +22,12 @@ export async function completion(words: readonly string[], environment: NodeJS.P
 }
 
 async function candidates(
-  [command, ...args]: string[],
+  [command, ...words]: string[],
   wantsOption: boolean,
   environment: NodeJS.ProcessEnv,
 ): Promise<string[] | keyof typeof directives> {
   if (command === undefined) return Object.entries(commands).map(([name, [, summary]]) => `${name}\t${summary}`)
+  const args = words.map((word) => (word === '-i' ? '--identity' : word))
   const actions = new Map(Object.entries({ backup: backupUsages, host: hostUsages, jobs: jobUsages })).get(command)
   if (actions && args.length === 0) return [...actions.keys()]
   const line = actions ? actions.get(args.shift() ?? '') : new Map(Object.entries(commands)).get(command)?.[0]
@@ -41,7 +42,7 @@ async function candidates(
   const expected = options.get(args.at(-1) ?? '') ?? placeholders[operands.length] ?? repeated
   if (expected === 'json') return ['json', 'table']
   // The operands of these commands are not in the cluster.
-  if (command === 'connect') return []
+  if (command === 'connect' && expected !== 'FILE') return []
   if (command === 'plan') return 'files'
   switch (expected) {
     case 'FILE':

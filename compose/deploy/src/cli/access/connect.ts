@@ -12,16 +12,34 @@ import { isOwnAddress, localUrl } from './discovery.ts'
 import { enroll } from './enrollment.ts'
 import { parseSshUrl } from './host-access.ts'
 import { endKeptLogins } from './kept-logins.ts'
+import { type KeyChoice, takeKeyFiles, useKeyFiles, withKeyFiles } from './key-files.ts'
 import type { Logins } from './logins.ts'
 import { openCluster } from './open-cluster.ts'
 import { engineUrl, parseHosts, pluginDirectory, readSettings, type Settings } from './settings.ts'
 import { sshConfiguration } from './ssh-configuration.ts'
 
-export async function connect(variables: NodeJS.ProcessEnv, logins: Logins, args: string[]): Promise<number> {
+interface ConnectRequest {
+  /** The URL of any host of the cluster. Default: the saved cluster, the cluster of this host, or the first of `hosts`. */
+  destination: string | undefined
+  /** The members whose URLs the user has chosen. */
+  hosts: Settings['hosts']
+  keyFiles: KeyChoice
+  createsContext: boolean
+}
+
+export const connect = async (variables: NodeJS.ProcessEnv, logins: Logins, args: string[]): Promise<number> =>
+  connectCluster(variables, logins, parseConnectArguments(args, variables))
+
+/** Closes the logins. @returns the exit status, which is 1 if a host is unreachable */
+export async function connectCluster(
+  variables: NodeJS.ProcessEnv,
+  logins: Logins,
+  request: ConnectRequest,
+): Promise<number> {
   const environment = { ...variables, ROLLCALL_ENGINES: '' }
-  const words = args.filter((word) => word !== '--no-context')
+  useKeyFiles(request.keyFiles)
   try {
-    await enroll(environment, logins, await choicesOf(environment, logins, words))
+    await enroll(environment, logins, withKeyFiles(environment, await choicesOf(environment, logins, request)))
     // The check uses the saved token, as later commands do.
     const cluster = await openCluster({ ...environment, CONSUL_HTTP_TOKEN: '' }, logins)
     const { hosts } = cluster
@@ -36,7 +54,7 @@ export async function connect(variables: NodeJS.ProcessEnv, logins: Logins, args
     print(`Connected to ${reachable.length} of ${hosts.all.length} hosts.`)
     await linkPlugin(environment)
     print('To deploy a project, run: docker rollcall compose up -d')
-    if (words.length === args.length) print(await createContext(environment))
+    if (request.createsContext) print(await createContext(environment))
     if (variables.ROLLCALL_ENGINES) printError('Warning: ROLLCALL_ENGINES is set, and overrides these settings.')
     return reachable.length === hosts.all.length ? 0 : 1
   } finally {
@@ -54,9 +72,12 @@ export async function disconnect(environment: NodeJS.ProcessEnv): Promise<number
   return 0
 }
 
-/** The settings for these arguments. The saved token is sent only to a host in the saved settings. */
-export async function choicesOf(environment: NodeJS.ProcessEnv, logins: Logins, words: string[]): Promise<Settings> {
-  const { destination, hosts } = parseArguments(words)
+/** The settings for this request. The saved token is sent only to a host in the saved settings. */
+export async function choicesOf(
+  environment: NodeJS.ProcessEnv,
+  logins: Logins,
+  { destination, hosts }: ConnectRequest,
+): Promise<Settings> {
   let former: Settings | undefined
   try {
     former = readSettings(environment)
@@ -92,13 +113,16 @@ async function endpointOf(url: string): Promise<string> {
   return JSON.stringify([hostname, port, hostkeyalias, jump || proxyjump || proxycommand])
 }
 
-function parseArguments(words: string[]): { destination: string | undefined; hosts: Settings['hosts'] } {
+export function parseConnectArguments(args: readonly string[], environment: NodeJS.ProcessEnv): ConnectRequest {
+  const { choice: keyFiles, rest } = takeKeyFiles(args, environment)
+  const words = rest.filter((word) => word !== '--no-context')
   const option = words.find((word) => word.startsWith('-'))
   if (option) throw new UsageError(`unknown option "${option}"`)
   const [first, second] = words.filter((word) => !word.includes('='))
   if (second || first === 'none') throw new UsageError('connect takes one host, and learns the other hosts from it')
   try {
-    return { destination: first && engineUrl(first), hosts: parseHosts(words.filter((word) => word.includes('='))) }
+    const hosts = parseHosts(words.filter((word) => word.includes('=')))
+    return { destination: first && engineUrl(first), hosts, keyFiles, createsContext: !rest.includes('--no-context') }
   } catch (error) {
     throw new UsageError(messageOf(error))
   }

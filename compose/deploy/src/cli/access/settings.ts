@@ -24,6 +24,8 @@ export interface Settings {
   /** The first host is the one that the user connected to. */
   hosts: KnownHost[]
   token?: string
+  /** The absolute paths of `--identity`, newest first. */
+  keyFiles?: string[]
 }
 
 export const dockerDirectory = (environment: NodeJS.ProcessEnv): string =>
@@ -46,6 +48,7 @@ const settingsSchema = z.looseObject({
     z.looseObject({ name: z.string(), url: urlSchema, memberAddress: optionalText, publicAddress: optionalText }),
   ),
   token: optionalText,
+  keyFiles: z.exactOptional(z.array(z.string())),
 })
 
 export function readSettings(environment: NodeJS.ProcessEnv): Settings | undefined {

@@ -48,8 +48,12 @@ function parse(output: string): SshConfiguration {
 }
 
 /** Whether one of the key files belongs to a FIDO device. */
-export async function hasSecurityKey({ identityfile = '' }: SshConfiguration): Promise<boolean> {
-  const files = identityfile.replace(/^(~|%d)(?=\/)/gm, () => userInfo().homedir).split('\n')
+export async function hasSecurityKey(
+  { identityfile = '' }: SshConfiguration,
+  keyFiles: readonly string[],
+): Promise<boolean> {
+  const configured = identityfile.replace(/^(~|%d)(?=\/)/gm, () => userInfo().homedir).split('\n')
+  const files = [...keyFiles, ...configured]
   const keys = await Promise.all(files.filter(existsSync).map((file) => outputOf('ssh-keygen', '-l', '-f', file)))
   return keys.some((key) => /-SK(-CERT)?\)$/m.test(key ?? ''))
 }

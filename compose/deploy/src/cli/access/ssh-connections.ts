@@ -4,9 +4,12 @@
  */
 
 import { printError } from 'registrator/print'
+import { isKeyRefusal, keyAttempts, withKeyAdvice } from 'rollcall-installer/remote/ssh-keys'
 import { display, lendTerminal } from '../../engine/activities.ts'
 import { hostTimeout } from '../../engine/host-timeout.ts'
+import { messageOf } from '../../model/errors.ts'
 import { keepLogin, linkOf, takeLogin } from './kept-logins.ts'
+import { keyFilesOf } from './key-files.ts'
 import { hasOpenConnection, hasSecurityKey, loginConfiguration } from './ssh-configuration.ts'
 import { SshLogin, type SshTarget } from './ssh-login.ts'
 import { isSilence } from './ssh-process.ts'
@@ -131,18 +134,26 @@ class SshConnection {
     const route = { destination, jump, jumpLogin, connectTimeout }
     const { keptIn } = this.#all
     const identity = [configuration, jump, jumpLogin?.directory, hostTimeout(), process.env.SSH_AUTH_SOCK]
-    const link = keptIn && persistence > 0 ? linkOf(keptIn, identity) : undefined
-    const use = async (login: SshLogin): Promise<SshLogin> => {
+    const linkFor = (keyOptions: string[]): string | undefined =>
+      keptIn && persistence > 0 ? linkOf(keptIn, [...identity, ...keyOptions]) : undefined
+    const use = async (keyOptions: string[], keptDirectory?: string): Promise<SshLogin> => {
+      const login = new SshLogin({ ...route, keyOptions }, mayPrompt && !keptDirectory, keptDirectory)
       this.#login = login
       await login.ready
+      const link = linkFor(keyOptions)
       if (link) this.#keep = () => !login.hasFailedToReachDocker && keepLogin(link, login.directory, persistence)
       return login
     }
-    const directory = link && !this.#all.isClosed && takeLogin(link)
-    const kept = directory && (await use(new SshLogin(route, false, directory)).catch(() => this.close()))
-    if (kept) return kept
+    const keyFiles = keyFilesOf(process.env)
+    const attempts = keyAttempts(keyFiles.usable)
+    for (const keyOptions of attempts) {
+      const link = linkFor(keyOptions)
+      const directory = link && !this.#all.isClosed && takeLogin(link)
+      const kept = directory && (await use(keyOptions, directory).catch(() => this.close()))
+      if (kept) return kept
+    }
     // Without prompts, ssh does not ask for the touch that it waits for. A device also serves only one login at a time.
-    if (this.#all.mayPrompt && !this.#hasPrompted && (await hasSecurityKey(configuration)))
+    if (this.#all.mayPrompt && !this.#hasPrompted && (await hasSecurityKey(configuration, keyFiles.usable)))
       throw new PromptRequired('the security key requires a touch.')
     if (this.#all.isClosed) throw new Error('the connection is closed')
     // A proxy command or an agent can prompt in any login, so an ordinary line replaces the status line.
@@ -150,7 +161,19 @@ class SshConnection {
       display.onEnd && !mayPrompt && !this.#isAnnounced
         ? setTimeout(() => printError(`Connecting to ${destination}`), noticeDelay)
         : undefined
-    const logIn = (): Promise<SshLogin> => use(new SshLogin(route, mayPrompt)).finally(() => clearTimeout(notice))
+    const tryKeys = async (): Promise<SshLogin> => {
+      let reason = ''
+      for (const keyOptions of attempts) {
+        try {
+          return await use(keyOptions)
+        } catch (error) {
+          reason = messageOf(error)
+          if (!isKeyRefusal(reason) || this.#all.isClosed) throw error
+        }
+      }
+      throw new Error(withKeyAdvice(reason, keyFiles))
+    }
+    const logIn = (): Promise<SshLogin> => tryKeys().finally(() => clearTimeout(notice))
     // A host that is down is tried again and again.
     const mayUseTerminal = mayPrompt || !this.#isAnnounced
     this.#isAnnounced = true

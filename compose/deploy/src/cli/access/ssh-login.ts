@@ -37,16 +37,18 @@ interface SshRoute extends SshTarget {
   jumpLogin: SshLogin | undefined
   /** Seconds until the server's greeting. */
   connectTimeout: number
+  /** The options that select key files. */
+  keyOptions: readonly string[]
 }
 
-function connectionOptions({ jump, jumpLogin, connectTimeout }: SshRoute, mayPrompt: boolean): string[] {
+function connectionOptions({ jump, jumpLogin, connectTimeout, keyOptions }: SshRoute, mayPrompt: boolean): string[] {
   // `SshConnections` allows no quote in `jump`.
   const relay = [
     ...commonOptions,
     ...optionsOf('ControlMaster=no', 'PermitLocalCommand=no', 'BatchMode=yes', `ConnectTimeout=${connectTimeout}`),
     ...(jumpLogin?.control ?? []),
   ]
-  return optionsOf(
+  const options = optionsOf(
     `ConnectTimeout=${connectTimeout}`,
     // These options also limit each step of the authentication.
     `ServerAliveInterval=${keepAliveInterval}`,
@@ -54,6 +56,7 @@ function connectionOptions({ jump, jumpLogin, connectTimeout }: SshRoute, mayPro
     ...(mayPrompt ? [] : ['BatchMode=yes']),
     ...(jump ? [`ProxyCommand=${withoutSignals} ssh ${relay.join(' ')} -W '[%h]:%p' -- '${jump}'`] : []),
   )
+  return [...options, ...keyOptions]
 }
 
 export class SshLogin {

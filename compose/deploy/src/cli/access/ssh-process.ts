@@ -1,6 +1,7 @@
 /** Runs the user's `ssh` under a supervisor, and explains its end. */
 import { type ChildProcess, spawn } from 'node:child_process'
 import type { Socket } from 'node:net'
+import { reasonIn } from 'rollcall-installer/remote/ssh-keys'
 import { timeoutAdvice } from '../../engine/host-timeout.ts'
 
 /**
@@ -60,7 +61,7 @@ export function startSsh(args: string[], directory: string, hasTerminal = false)
   })
   const ended = new Promise<string>((resolve) => {
     const report = (status: number | null) =>
-      resolve(withAdvice(lastLines(output)) || `ssh exited with status ${status}`)
+      resolve(withAdvice(reasonIn(output)) || `ssh exited with status ${status}`)
     child.once('error', (error) => resolve(error.message))
     child.once('exit', (status) => {
       lifeline.end('\n')
@@ -85,14 +86,3 @@ export function withAdvice(message: string): string {
     return `${sentence} To wait longer, set ConnectTimeout in your SSH configuration`
   return isSilence(message) || /port \d+ timed out/.test(message) ? `${sentence} ${timeoutAdvice}` : message
 }
-
-const lastLines = (output: string): string =>
-  output
-    .split(/[\r\n]+/)
-    .filter((line) => line !== '' && !/^(channel \d+: open failed|Warning: Permanently added)/.test(line))
-    // These lines follow the actual message of a jump host.
-    .filter(
-      (line, index) => index === 0 || !/UNKNOWN port 65535|^kex_exchange_identification: Connection closed/.test(line),
-    )
-    .slice(-2)
-    .join(' ')

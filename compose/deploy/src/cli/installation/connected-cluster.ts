@@ -16,6 +16,7 @@ import { readOwnerships } from '../../store/ownership-records.ts'
 import { inRegistry } from '../../store/records.ts'
 import { publicAddressOf } from '../access/discovery.ts'
 import { endKeptLogins } from '../access/kept-logins.ts'
+import { rememberKeyFiles } from '../access/key-files.ts'
 import { Logins } from '../access/logins.ts'
 import { openCluster } from '../access/open-cluster.ts'
 import { type KnownHost, pluginDirectory, readSettings, writeSettings } from '../access/settings.ts'
@@ -72,6 +73,7 @@ export async function examineMembers(
 }
 
 export async function saveHostList(added: readonly KnownHost[], removed = ''): Promise<void> {
+  await rememberKeyFiles(process.env)
   const settings =
     readSettings(process.env) ?? fail('not connected to a cluster; run "docker rollcall connect USER@HOST"')
   const hosts = settings.hosts.filter(({ name }) => name !== removed && !added.some((each) => each.name === name))

@@ -1,6 +1,7 @@
 /** `docker rollcall init` and `docker rollcall host`: the commands that log in to hosts, and run the installer there (decision 44). */
 import { Failure } from 'rollcall-installer/lib/errors'
 import { Refusal } from '../../model/errors.ts'
+import { takeKeyFiles, useKeyFiles } from '../access/key-files.ts'
 import { hostUsages, UsageError } from '../command-line.ts'
 import { addHosts, removeHost, replaceHost } from './host-changes.ts'
 import { parseHostOptions } from './host-options.ts'
@@ -25,8 +26,10 @@ export async function runHostCommand(command: 'init' | 'host', args: string[]): 
     )
   if (process.env.ROLLCALL_ENGINES)
     throw new Refusal(`${command} uses the settings of "docker rollcall connect"; unset ROLLCALL_ENGINES`)
+  const keyFiles = ['remove', 'reboot'].includes(action) ? undefined : takeKeyFiles(rest, process.env)
+  if (keyFiles) useKeyFiles(keyFiles.choice)
   try {
-    return await actions[action as keyof typeof actions](parseHostOptions(action, rest))
+    return await actions[action as keyof typeof actions](parseHostOptions(action, keyFiles?.rest ?? rest))
   } catch (error) {
     throw error instanceof Failure ? new Refusal(error.message || 'interrupted') : error
   }

@@ -7,6 +7,7 @@ import { phase } from 'rollcall-installer/lib/phases'
 import { inParallel } from 'rollcall-installer/lib/waiting'
 import { allImages, imageKeys } from 'rollcall-installer/remote/delivery'
 import { isSshTarget } from 'rollcall-installer/remote/machine'
+import { rememberKeyFiles } from '../access/key-files.ts'
 import { hostNamed } from '../commands/hosts.ts'
 import { protectProjects } from '../commands/protect.ts'
 import { examineMembers, withCluster } from './connected-cluster.ts'
@@ -80,8 +81,10 @@ export async function upgradeHosts(options: HostOptions): Promise<number> {
       'Your containers keep running. A host whose new agent fails is rolled back.',
       ...notes,
     ])
-  )
+  ) {
+    await rememberKeyFiles(process.env)
     print(`Upgraded ${namesOf(hosts)}.`)
+  }
   return 0
 }
 

@@ -8,8 +8,9 @@ import { askAgent } from 'rollcall-installer/remote/facts'
 import { changeSettings } from '../../resources/backups/backup-settings.ts'
 import { RecoveryHosts } from '../../resources/backups/recovery-hosts.ts'
 import type { Resources } from '../../resources/resources.ts'
-import { connect } from '../access/connect.ts'
+import { connectCluster } from '../access/connect.ts'
 import { endKeptLogins } from '../access/kept-logins.ts'
+import { chosenKeyFiles } from '../access/key-files.ts'
 import { Logins } from '../access/logins.ts'
 import { pluginDirectory, readSettings, type Settings } from '../access/settings.ts'
 import { UsageError } from '../command-line.ts'
@@ -111,14 +112,17 @@ async function connectTo(hosts: readonly Server[], token: string, saved: Setting
   const unlisted = saved.filter(
     ({ name, memberAddress }) => !memberAddress && !hosts.some((host) => host.name === name),
   )
-  const words = [
-    ...(first.includes('=') ? [] : [first]),
-    ...[...hosts, ...unlisted].map(({ name, url }) => `${name}=${url}`),
-  ]
-  if (
-    (await connect(token ? { ...env, CONSUL_HTTP_TOKEN: token } : env, new Logins(process.stderr.isTTY), words)) !== 0
+  const status = await connectCluster(
+    token ? { ...env, CONSUL_HTTP_TOKEN: token } : env,
+    new Logins(process.stderr.isTTY),
+    {
+      destination: first.includes('?jump=') ? undefined : first,
+      hosts: [...hosts, ...unlisted].map(({ name, url }) => ({ name, url })),
+      keyFiles: chosenKeyFiles(),
+      createsContext: true,
+    },
   )
-    fail('not all hosts are reachable; see above')
+  if (status !== 0) fail('not all hosts are reachable; see above')
 }
 
 async function backupPassword(cluster: Resources): Promise<string> {

@@ -9,6 +9,7 @@ import { type ExaminedHost, examine, examineAll, type Privileges } from 'rollcal
 import { Machine } from 'rollcall-installer/remote/machine'
 import { lendTerminal } from '../../engine/activities.ts'
 import { parseSshUrl } from '../access/host-access.ts'
+import { keyFilesOf } from '../access/key-files.ts'
 import { engineUrl } from '../access/settings.ts'
 import { UsageError } from '../command-line.ts'
 
@@ -34,9 +35,11 @@ export function parseServerAddress(word: string): ServerAddress {
   throw new UsageError(`expected a host as [NAME=][USER@]HOST[:PORT], received "${word}"`)
 }
 
-function machineAt(url: string): Machine {
+export function machineAt(url: string): Machine {
   const { destination, jump } = parseSshUrl(url)
-  return url.startsWith('ssh://') ? new Machine(destination, jump ? ['-J', jump] : []) : new Machine('')
+  return url.startsWith('ssh://')
+    ? new Machine(destination, { jump, keyFiles: keyFilesOf(process.env) })
+    : new Machine('')
 }
 
 /** Undefined without a terminal. */
