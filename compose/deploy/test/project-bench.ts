@@ -6,6 +6,7 @@ import assert from 'node:assert/strict'
 import fs from 'node:fs'
 import { dirname } from 'node:path'
 import type { BackupReport } from 'registry/backup-reports'
+import { proxyContainer } from 'registry/entry-point'
 import { abandon } from '../src/cli/commands/abandon.ts'
 import { backup } from '../src/cli/commands/backup.ts'
 import { drain, undrain } from '../src/cli/commands/drain.ts'
@@ -117,6 +118,15 @@ export class ProjectBench extends FailoverBench {
   apply(file: ProjectFile, status = 0): Promise<string> {
     this.file = file
     return this.expect('compose up -d --remove-orphans', status)
+  }
+
+  /** Gives these hosts the container of Rollcall's Traefik, with its ports. */
+  startTraefik(...hosts: HostName[]): void {
+    for (const engine of hosts.map((host) => this.engineOf(host))) {
+      const container = engine.create(proxyContainer, { Image: 'rollcall/traefik', Labels: {}, HostConfig: {} })
+      engine.start(container)
+      container.Ports = [80, 443].map((port) => ({ PrivatePort: port, PublicPort: port, Type: 'tcp' }))
+    }
   }
 
   /** The container of a service on a running host. */

@@ -1,9 +1,8 @@
 /** When `up` and `plan` advise on a project's sites. The tests in `model/sites` have the wording. */
 import assert from 'node:assert/strict'
-import { proxyContainer } from 'registry/entry-point'
 import { assertMentions } from '../../../test/mentions.ts'
 import { previewProject } from '../src/cli/commands/plan.ts'
-import type { HostName } from './backup-bench.ts'
+import { performCommand } from './compose-commands.ts'
 import { ProjectBench } from './project-bench.ts'
 import { type ProjectFile, resolvedProject, type ServiceEntry } from './project-file.ts'
 
@@ -23,14 +22,6 @@ describe('the advice on sites', function () {
   })
   afterEach(() => bench.close())
 
-  function startTraefik(...hosts: HostName[]): void {
-    for (const engine of hosts.map((host) => bench.engineOf(host))) {
-      const container = engine.create(proxyContainer, { Image: 'rollcall/traefik', Labels: {}, HostConfig: {} })
-      engine.start(container)
-      container.Ports = [80, 443].map((port) => ({ PrivatePort: port, PublicPort: port, Type: 'tcp' }))
-    }
-  }
-
   async function preview(file: ProjectFile) {
     const project = resolvedProject('shop', bench.directory, file)
     const local = { project, directory: bench.directory, services: Object.keys(file) }
@@ -48,22 +39,37 @@ describe('the advice on sites', function () {
   })
 
   it('ends the first up, with the port of the image that up has pulled', async () => {
-    startTraefik('host1')
+    bench.startTraefik('host1')
     const output = await bench.apply({ db: { image: 'db:1' }, git: gitea })
     assertMentions(output, 'seems to be git, at port 3000', 'compose.override.yaml')
     assert.match(output, /server\.port: "3000"$/)
     assert.equal(bench.stateOf('git'), 'gitea:1 running')
   })
 
+  it('is given by an attached up', async () => {
+    bench.startTraefik('host1')
+    const status = await bench.runCompose(
+      resolvedProject('shop', bench.directory, { git: gitea }),
+      ['up'],
+      async (run) => {
+        await performCommand(run, ['up', '-d'], ['git'])
+        await run.client.find('/containers/unknown/logs?follow=1')
+        return 0
+      },
+    )
+    assert.equal(status, 0)
+    assertMentions(bench.log.join('\n'), 'seems to be git, at port 3000')
+  })
+
   it('is repeated by plan, but not by a later up', async () => {
-    startTraefik('host1')
+    bench.startTraefik('host1')
     await bench.apply({ git: gitea })
     assert.doesNotMatch(await bench.apply({ git: { ...gitea, labels: { version: '2' } } }), advice)
     assertMentions((await preview({ git: gitea })).siteAdvice ?? '', 'at port 3000')
   })
 
   it('waits for the first up that succeeds', async () => {
-    startTraefik('host1')
+    bench.startTraefik('host1')
     const file = (exitStatus: number): ProjectFile => ({
       db: { image: 'db:1' },
       migrate: { exitStatus, dependencies: ['db'] },
@@ -79,25 +85,25 @@ describe('the advice on sites', function () {
     'wants no site': { 'traefik.enable': 'false' },
   }))
     it(`is not given to a project that ${reason}`, async () => {
-      startTraefik('host1')
+      bench.startTraefik('host1')
       assert.doesNotMatch(await bench.apply({ git: { ...gitea, labels } }), advice)
     })
 
   it('avoids the name of a router of another project', async () => {
-    startTraefik('host1')
+    bench.startTraefik('host1')
     const Labels = { 'traefik.http.routers.Shop.rule': 'Host(`old.example.com`)' }
     bench.engineOf('host3').create('old', { Image: 'rollcall/old', Labels, HostConfig: {} })
     assertMentions(await bench.apply({ git: gitea }), 'routers.shop-2.rule', 'services.shop-2.loadbalancer')
   })
 
   it('follows the refusal of port 80', async () => {
-    startTraefik('host1', 'host2', 'host3')
+    bench.startTraefik('host1', 'host2', 'host3')
     const output = await bench.apply({ web: onPort80 }, 1)
     assertMentions(output, 'Cannot place web', 'Traefik uses port 80', 'seems to be web, at port 8000')
   })
 
   it('deploys a project that port 80 sends away, and repeats the warning', async () => {
-    startTraefik('host1')
+    bench.startTraefik('host1')
     const warning = /^Warning: web runs on host2, because Traefik uses port 80 on host1/m
     assert.match(await bench.apply({ web: onPort80 }), warning)
     assert.equal(bench.find('web')?.host, 'host2')
@@ -105,7 +111,7 @@ describe('the advice on sites', function () {
   })
 
   it("asks for the port's label until the site has the label", async () => {
-    startTraefik('host1')
+    bench.startTraefik('host1')
     const file = { git: { ...gitea, labels: siteLabels } }
     assertMentions(await bench.apply(file), 'Warning: git exposes the ports 22 and 3000', `${portLabel}: "3000"`)
     assertMentions((await preview(file)).warnings.join(), portLabel)
@@ -130,7 +136,7 @@ describe('the advice on sites', function () {
         await bench.apply({ git: { ...gitea, labels } })
         await requestsOfNextUp()
         const withoutTraefik = await requestsOfNextUp()
-        startTraefik('host1')
+        bench.startTraefik('host1')
         await requestsOfNextUp()
         assert.deepEqual(await requestsOfNextUp(), withoutTraefik)
       })

@@ -2,9 +2,11 @@
 import assert from 'node:assert/strict'
 import { writeFileSync } from 'node:fs'
 import { assertMentions } from '../../../../test/mentions.ts'
+import { plan } from '../../src/cli/commands/plan.ts'
 import { overrideFileOf } from '../../src/cli/sites/override-file.ts'
 import { siteOverrideAdvice } from '../../src/model/sites/site-override.ts'
 import { put } from '../file-site.ts'
+import { ProjectBench } from '../project-bench.ts'
 import { composeReleases, readCommand, useComposeFolder } from './compose-folder.ts'
 
 const file = (services: object): string => JSON.stringify({ name: 'shop', services })
@@ -59,6 +61,21 @@ for (const release of composeReleases)
       const line = '-f prod/shop.yml -f prod/compose.site.yaml up'
       await assertIsSite(line)
       assert.equal(overrideFileOf(await readCommand(line)).missingFrom, undefined)
+    })
+
+    it('ends the output of plan, also if up would be refused', async () => {
+      put('.', { 'compose.yaml': site })
+      const bench = new ProjectBench()
+      try {
+        bench.startTraefik('host1', 'host2', 'host3')
+        assert.equal(await bench.runCommand(plan, []), 1)
+        assertMentions(bench.log.at(-1) ?? '', 'seems to be web, at port 3000', 'compose.override.yaml')
+        put('.', { 'compose.override.yaml': bench.log.at(-1)?.replace(/^.*?^(?=services:)/ms, '') ?? '' })
+        assert.equal(await bench.runCommand(plan, []), 0)
+        assert.doesNotMatch(bench.log.join('\n'), /Traefik/)
+      } finally {
+        bench.close()
+      }
     })
 
     it('is added to COMPOSE_FILE', async () => {
