@@ -4,6 +4,7 @@ import { connectionTests } from '../host-loss/connections.ts'
 import { EntryCluster } from '../host-loss/entry-cluster.ts'
 import { certificateTests, settingTests, statusTests } from '../host-loss/entry-point.ts'
 import { loseHost, outcomeText } from '../host-loss/faults.ts'
+import { firstSiteTests } from '../host-loss/first-sites.ts'
 import { followingPortTests } from '../host-loss/following-ports.ts'
 import { privateSiteTests } from '../host-loss/private-site.ts'
 import { type HostName, skipAfterFailure, until } from '../hosts.ts'
@@ -35,6 +36,7 @@ describe('a site with three entry hosts', () => {
   describe('certificates', () => certificateTests(cluster))
   describe('status', () => statusTests(cluster))
   describe('the entry hosts', () => settingTests(cluster))
+  describe('a site from the lines that up prints', () => firstSiteTests(cluster))
   describe('connections', () => connectionTests(cluster))
 
   // Mocha runs a suite's own tests before its nested suites.
