@@ -166,6 +166,38 @@ describe('the data of a project', () => {
       assert.equal(rows(), 'saved')
     })
 
+    describe('after abandon, a backup of the other services, and down', () => {
+      const web: ServiceEntry = { ...db, host: 'host3', volumes: ['uploads:/data'] }
+      beforeEach(async () => {
+        await prepare({ db: { ...db, host: 'host2' }, web })
+        await bench.expect(`abandon --yes ${loseHost()}`)
+      })
+      async function restoreAfterDown(): Promise<void> {
+        await bench.expect('backup now shop')
+        await bench.expect('compose down')
+        await bench.expect('restore --yes shop')
+        assert.equal(bench.stateOf('web'), 'db:1 running')
+      }
+
+      it('includes the lost service', async () => {
+        await restoreAfterDown()
+        assert.equal(bench.stateOf('db'), 'db:1 running')
+        assert.equal(rows(), 'saved')
+      })
+
+      it('leaves out a lost service that the project no longer has', async () => {
+        await bench.apply({ web })
+        await restoreAfterDown()
+        assert.equal(bench.stateOf('db'), 'missing')
+      })
+
+      it('leaves out a lost service that has returned without backups', async () => {
+        await bench.apply({ db: { image: 'db:1', volumes: ['data:/data'] }, web })
+        await restoreAfterDown()
+        assert.equal(bench.stateOf('db'), 'missing')
+      })
+    })
+
     it('does not start a service that its user has stopped', async () => {
       await prepare()
       await bench.expect('compose stop db')

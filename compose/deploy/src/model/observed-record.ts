@@ -54,6 +54,7 @@ export function observedRecord(
     }
     if (identity.isOneOff) continue
     for (const name of [wholeProject, identity.service]) delete record.discardedBackups?.[name]
+    delete service.isLostWithBackups
     service.directory ??= identity.directory
     if (container.State === 'running') delete service.isStopped
     const ports = (container.Ports ?? []).flatMap(({ PublicPort, Type }) => (PublicPort ? `${PublicPort}/${Type}` : []))

@@ -30,6 +30,8 @@ export interface ServiceRecord {
   isStopped?: true | undefined
   /** Whether the containers had exited with status 0 by themselves when they were last seen, or in a restored backup. */
   isFinished?: true | undefined
+  /** Whether the service had backups when its host was abandoned, has had no container since, and is still part of the project. */
+  isLostWithBackups?: true | undefined
   /** The interval from `x-rollcall` or ROLLCALL_BACKUP when the service was last deployed. Read the interval with `defaultBackupOf`. */
   defaultBackup?: string | undefined
   /** Whether ROLLCALL_FAILOVER was set when the service was last deployed. */

@@ -55,6 +55,8 @@ export function dropHost(record: ProjectRecord, host: string): void {
     if (assignment.host === host) {
       record.backupEpoch = highestEpochOf(record)
       delete record.backups?.[name]
+      const service = record.services[assignment.service]
+      if (service) service.isLostWithBackups = true
     } else if (assignment.receiver?.name === host) delete assignment.receiver
   }
   for (const { hosts } of Object.values(record.failovers ?? {})) delete hosts[host]

@@ -123,6 +123,8 @@ export interface RecoveryPlan {
   keepFor?: Millis | undefined
   /** All services of the project that have backups, on any host. */
   services?: string[] | undefined
+  /** The services that get no backups only because their host was abandoned. Older hosts ignore this field. */
+  lostServices?: string[] | undefined
   /** As in `ProjectPlace`. */
   adoptedDirectory?: string | undefined
 }

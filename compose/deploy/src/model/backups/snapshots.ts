@@ -24,7 +24,7 @@ interface MomentFacts {
   /** '' until a current plugin has given the cluster an ID. */
   cluster: string
   interval: Millis
-  /** All services of the project that had backups, on any host. */
+  /** All services of the project that had backups, on any host, including those that were lost with their host. */
   services: string[]
   /** By the name of the directory. */
   data: Record<string, DataIdentity>

@@ -68,6 +68,8 @@ export class ProjectBackups {
   async noteModel(service: string, model: ProjectModel): Promise<void> {
     const { state, recovery } = this.#deployment
     const hasMirrorDefault = await usesMirrorDefault(recovery, state.record, model.project)
+    for (const [name, other] of Object.entries(state.record.services))
+      if (!Object.hasOwn(model.project.services, name)) delete other.isLostWithBackups
     const record = state.record.services[service]
     if (record === undefined) return
     const wasRecorded = hasRecordedMirrorDefault(state.record)
@@ -274,8 +276,16 @@ export class ProjectBackups {
       sender === host.name || receiver?.name === host.name ? [] : { project, service, dataHost, epoch, receiver },
     )
     const services = union(Object.values(record.backups ?? {}).map(({ service }) => service)).sort()
-    const adoptedDirectory = record.adoptedDirectories[host.name]
-    return { jobs, received, ...(held.length > 0 && { held }), services, adoptedDirectory, keepFor: record.keepBackups }
+    const lostServices = Object.keys(record.services).filter((name) => record.services[name]?.isLostWithBackups)
+    return {
+      jobs,
+      received,
+      ...(held.length > 0 && { held }),
+      services,
+      ...(lostServices.length > 0 && { lostServices }),
+      adoptedDirectory: record.adoptedDirectories[host.name],
+      keepFor: record.keepBackups,
+    }
   }
 
   /** The hosts that have a repository of a service with backups, although the record does not name them. */

@@ -136,6 +136,7 @@ function serviceCopyOf(
   const { project, service, epoch, isNew, revision, interval } = job
   const manifests = manifestsTextOf(root, project, items)
   const at = staged.at - (staged.at % 1000)
+  const plan = files.plan(project)
   const facts: SnapshotFacts = {
     ...shared,
     at,
@@ -145,7 +146,7 @@ function serviceCopyOf(
     interval,
     host,
     cluster: files.settings()?.cluster ?? '',
-    services: files.plan(project)?.services ?? [],
+    services: union(plan?.services, plan?.lostServices),
     sizes: Object.fromEntries(items.map((item) => [item.name, staged.sizeOf(sourceOf(job, item))])),
     data: Object.fromEntries(items.map((item) => [item.name, dataIdentityOf(context, item)])),
     hasManifests: manifests !== undefined,
