@@ -30,7 +30,7 @@ const docker = `#!/bin/bash
 removed=\${0%/*}/removed
 case "$*" in
   ANSWERS
-  exec*" leave") touch "$removed.left"; source "$DOCKER_EXEC" "\${@:2}" ;;
+  exec*" leave {}") touch "$removed.left"; source "$DOCKER_EXEC" "\${@:2}" ;;
   exec*) source "$DOCKER_EXEC" "\${@:2}" ;;
   "volume ls -q"*) ;;
   "volume ls"*registry-data*'Label "com'*) echo rollcall ;;
@@ -54,8 +54,8 @@ const voters = (...health: boolean[]): Responses => ({
   },
 })
 const members = (statusOfHost2: number) => [
-  { Name: 'host1', Addr: '10.0.77.22', Status: 1 },
-  { Name: 'host2', Addr: '10.0.77.16', Status: statusOfHost2 },
+  { Name: 'host1', Addr: '10.0.77.22', Status: 1, Tags: { port: '8300' } },
+  { Name: 'host2', Addr: '10.0.77.16', Status: statusOfHost2, Tags: { port: '8300' } },
 ]
 const noLeader = new Error('No cluster leader')
 const healthyCluster: Responses = {
@@ -64,7 +64,7 @@ const healthyCluster: Responses = {
   'GET /v1/status/peers': ['10.0.77.22:8300', '10.0.77.16:8300', '10.0.77.17:8300'],
   'GET /v1/agent/members': members(1),
   'GET /v1/agent/services': { a: { Service: 'web' }, b: { Service: 'redis' }, c: { Service: 'web' } },
-  'GET /v1/operator/raft/configuration': { Servers: [{ Node: 'host2', ID: 'id2' }] },
+  'GET /v1/operator/raft/configuration': { Servers: [{ Node: 'host2', ID: 'id2', Address: '10.0.77.16:8300', Voter: true }] },
   'GET /v1/rollcall/acl/why': { Allowed: true },
   'GET /v1/rollcall/what-if': {
     Hosts: ['host1'],
