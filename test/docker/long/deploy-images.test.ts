@@ -146,6 +146,24 @@ describe('versions of images on different engines', () => {
     rmSync(directory, { recursive: true })
   })
 
+  it("explains how to send an image that only the user's machine has", async () => {
+    // host3 stands for the user's machine. The registry has no such image.
+    const image = `${registry}/${project}:local`
+    const engines = `ROLLCALL_ENGINES=host1=${urlOf('host1')},host2=${urlOf('host2')},host3=none`
+    const up = `DOCKER_HOST=${urlOf('host3')} ${engines} rollcall compose up -d 2>&1`
+    define({ app: { image, ...on('host2') } })
+    assert.doesNotMatch(await type(`! ${up}`), /To send the image/)
+    setSource('1')
+    await type(`DOCKER_BUILDKIT=0 host3 build -qt ${image} .`)
+    const output = await type(`! ${up}`)
+    const command = /To send the image, run: (.*)/.exec(output)?.[1] ?? assert.fail(output)
+    await type(`DOCKER_HOST=${urlOf('host3')} ${command}; ${up}`)
+    assert.equal(await read('host2', 'app'), '1')
+    setSource('2')
+    await type(`DOCKER_BUILDKIT=0 host3 build -qt ${image} .; host3 save ${image} | context load; ${up}`)
+    assert.equal(await read('host2', 'app'), '2')
+  })
+
   it('pulls again instead of using a leftover of a move', async () => {
     const image = await publish('1')
     define({ db: { image } })

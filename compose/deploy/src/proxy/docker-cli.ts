@@ -49,6 +49,12 @@ export async function runDocker(socket: string, args: readonly string[], input?:
   }
 }
 
+/** The output of a short command with the user's own engine and context. */
+export async function dockerOutput(args: readonly string[]): Promise<string> {
+  const kept = Object.entries(process.env).filter(([name]) => !/^DOCKER_CLI_PLUGIN_(SOCKET|ORIGINAL)/.test(name))
+  return (await promisify(execFile)(docker(), args, { env: Object.fromEntries(kept), timeout: 3000 })).stdout
+}
+
 /** Compose's own shell completion for these words, without an engine. */
 export async function composeCompletion(words: readonly string[]): Promise<string> {
   const options = { env: environmentFor('/dev/null') }

@@ -2,7 +2,7 @@
 import { Transform } from 'node:stream'
 import { text } from 'node:stream/consumers'
 import type { Host } from '../engine/hosts.ts'
-import { messageOf } from '../model/errors.ts'
+import { HostUnreachable, messageOf } from '../model/errors.ts'
 import { BuildResults } from '../resources/images/build-results.ts'
 import { listsFirst } from '../resources/images/compose-labels.ts'
 import { isIdOf, parseImageName } from '../resources/images/image-name.ts'
@@ -174,10 +174,17 @@ async function pull(context: ProxyContext, call: Call): Promise<void> {
   const owners = hostsWithOwnImage(await images.versions.facts(name))
   call.response.setHeader('content-type', 'application/json')
   await endStream(call, async () => {
-    await images.delivery.pull(targets, name, { path: call.path, headers }, (message) => {
-      call.signal.throwIfAborted()
-      if (!call.response.writableEnded) call.response.write(`${JSON.stringify(message)}\n`)
-    })
+    try {
+      await images.delivery.pull(targets, name, { path: call.path, headers }, (message) => {
+        call.signal.throwIfAborted()
+        if (!call.response.writableEnded) call.response.write(`${JSON.stringify(message)}\n`)
+      })
+    } catch (error) {
+      // After one failure, Compose cancels its other pulls.
+      if (error !== call.signal.reason && !(error instanceof HostUnreachable))
+        images.delivery.failedPulls.add(parseImageName(name).reference)
+      throw error
+    }
     await assign(context, name, targets, { owners })
   })
 }

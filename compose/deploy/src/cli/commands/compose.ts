@@ -16,6 +16,7 @@ import { runDocker } from '../../proxy/docker-cli.ts'
 import { createProxy, type DockerProxy } from '../../proxy/proxy.ts'
 import { adviseAfterUp, type FormerProject, formerProjectOf } from '../sites/site-advice.ts'
 import { warnOfDangers } from '../warnings/dangers.ts'
+import { localImageAdvice } from '../warnings/local-images.ts'
 import { type ComposeArguments, creatingCommands, isSet, parseComposeArguments } from './compose-arguments.ts'
 import { recordModes, warnOfFormerData, warnOfUncoveredData } from './data-warnings.ts'
 import { type LocalProject, readInput, readLocalProject } from './local-project.ts'
@@ -130,7 +131,9 @@ async function runCommand(
   }
   if (command === 'pull')
     deployments.announcement.hosts = hostsOf((await planProject(context, local)).services, local.services)
-  return changes ? changeProject(proxy, parsed, local, run, review) : run()
+  const status = await (changes ? changeProject(proxy, parsed, local, run, review) : run())
+  if (status !== 0 && creates) for (const advice of await localImageAdvice(context, local)) context.log(advice)
+  return status
 }
 
 /** Runs a command that creates or changes containers under the project's lock. @returns the exit status */

@@ -23,6 +23,8 @@ const architectureOf = async ({ engine }: Host): Promise<string> =>
   (await engine.call<{ Arch: string }>('GET', '/version')).Arch
 
 export class Delivery {
+  /** The references that a host has failed to pull for a client. */
+  readonly failedPulls = new Set<string>()
   readonly #cluster: Cluster
   readonly #progress: CopyProgress
   /** The header X-Registry-Auth of the client's last pull, by registry. */
