@@ -100,6 +100,7 @@ export class ComposeUp {
       secrets = [],
       environment,
       hostname,
+      user,
       healthcheck,
       restart = 'no',
       volumes = [],
@@ -130,6 +131,7 @@ export class ComposeUp {
       config: {
         Image: image,
         ...(hostname && { Hostname: hostname }),
+        ...(user && { User: user }),
         Env: Object.entries(environment).map((pair) => pair.join('=')),
         Healthcheck: healthcheck && { Test: healthcheck.test },
       },
@@ -191,8 +193,8 @@ export class ComposeUp {
   }
 
   #hashOf(service: string): string {
-    const { environment, labels, image, volumes, secrets, hostname } = this.#run.project.services[service] ?? {}
-    return JSON.stringify({ ...environment, ...labels, image, volumes, secrets, hostname })
+    const { environment, labels, image, volumes, secrets, hostname, user } = this.#run.project.services[service] ?? {}
+    return JSON.stringify({ ...environment, ...labels, image, volumes, secrets, hostname, user })
   }
 
   #call<T>(method: string, path: string, body?: object): Promise<T> {

@@ -57,6 +57,8 @@ export class EngineDouble {
   onChange = (): void => {}
   /** Stands for the first action of a container's program. */
   onStart = (_container: ContainerDouble): void => {}
+  /** The archive of a path that no client has copied into the container. */
+  archiveOf = (_container: ContainerDouble, _path: string): Readable | undefined => undefined
   /** Returns the output of `docker exec`. */
   execute = (_command: string[]): string => ''
   readonly #commands: string[][] = []
@@ -233,7 +235,9 @@ export class EngineDouble {
       case 'GET /archive': {
         const path = query.get('path') ?? ''
         const content = container.files.get(path)
-        return content === undefined ? failure(404, 'no such file') : [200, streamOf(pack(basename(path), content))]
+        const archive =
+          content === undefined ? this.archiveOf(container, path) : streamOf(pack(basename(path), content))
+        return archive === undefined ? failure(404, 'no such file') : [200, archive]
       }
       case 'POST /exec':
         if (!container.isRunning) return failure(409, 'the container is not running')

@@ -4,6 +4,7 @@ import type { ComposeService } from '../src/model/placement/compose-project.ts'
 export interface ServiceModel extends ComposeService {
   environment: Record<string, string>
   hostname?: string
+  user?: string
   healthcheck?: { test: string[] } | undefined
   restart?: string
   depends_on?: Record<string, { condition: string; restart?: boolean }>

@@ -7,7 +7,7 @@ import { commitOf } from '../src/resources/files/checkout.ts'
 import { EngineDouble } from './engine-double.ts'
 import { ImageStore } from './image-store.ts'
 import type { ProjectFile } from './project-file.ts'
-import { composeRequest } from './proxy-bench.ts'
+import { addStarter } from './starter-double.ts'
 import { UnitBench } from './unit-bench.ts'
 
 const up = 'compose up -d'
@@ -18,23 +18,11 @@ const site = (): ProjectFile => ({
 })
 let bench: UnitBench
 
-function addStarter(engine: EngineDouble): void {
-  const labels = { 'com.docker.compose.project': 'rollcall', 'org.opencontainers.image.title': 'rollcall/registrator' }
-  engine.start(engine.create('starter', composeRequest('starter', { labels })))
-  engine.execute = ([program, ...args]) =>
-    `${
-      spawnSync(
-        program!,
-        args.map((word) => word.replace(/^\/host/, bench.rootOf(engine.name))),
-      ).stdout
-    }`
-}
-
 function useSite(): void {
   beforeEach(() => {
     bench = new UnitBench()
     bench.settings = undefined
-    bench.engines.forEach(addStarter)
+    for (const engine of bench.engines) addStarter(bench, engine)
     for (const name of ['conf', 'uploads']) fs.mkdirSync(`${bench.directory}/${name}`)
     fs.writeFileSync(`${bench.directory}/conf/file`, 'one')
   })
@@ -115,7 +103,7 @@ describe('an unchanged up', () => {
       const engine = new EngineDouble(name, bench.clock)
       engine.images = new ImageStore(engine)
       ;(bench.engines as unknown as EngineDouble[]).push(engine)
-      addStarter(engine)
+      addStarter(bench, engine)
     }
     const counts: number[] = []
     for (const length of [10, 100]) {

@@ -1,7 +1,7 @@
 /** The plugin's images and files on bare engines: host2 has the containerd store where Docker supports it, and host3 has userns-remap. */
 
 import assert from 'node:assert/strict'
-import { spawn } from 'node:child_process'
+import { execSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { chownSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import net from 'node:net'
@@ -12,8 +12,12 @@ import { Engine } from '../../../compose/deploy/src/engine/engine.ts'
 import { Hosts as EngineHosts, type Host } from '../../../compose/deploy/src/engine/hosts.ts'
 import { createHelper } from '../../../compose/deploy/src/helper/helper-container.ts'
 import { pathOnHost } from '../../../compose/deploy/src/model/host-paths.ts'
+import { emptyProjectRecord } from '../../../compose/deploy/src/model/project-record.ts'
+import { mountAccessWarnings } from '../../../compose/deploy/src/operations/projects/mount-access.ts'
+import { observeProject } from '../../../compose/deploy/src/operations/projects/project-state.ts'
 import { ProjectFiles } from '../../../compose/deploy/src/resources/files/project-files.ts'
 import { Images } from '../../../compose/deploy/src/resources/images/images.ts'
+import type { Resources } from '../../../compose/deploy/src/resources/resources.ts'
 import { memoryKeys } from '../../../compose/deploy/test/memory-keys.ts'
 import { assertMentions } from '../../mentions.ts'
 import { matchSnapshot } from '../../snapshot.ts'
@@ -76,6 +80,52 @@ describe('images and files on different engines', () => {
     lab.hosts('down')
     rmSync(directory, { recursive: true })
   })
+
+  for (const name of names)
+    it(`names the mounts that the image's user cannot use on ${name}, with a remedy that works`, async () => {
+      const source = mkdtempSync(join(directory, 'mac-'))
+      mkdirSync(join(source, 'data'))
+      writeFileSync(join(source, 'key'), 'secret', { mode: 0o600 })
+      // The listing of this directory ends early.
+      writeFileSync(join(source, 'data/rows'), Buffer.alloc(20e6))
+      for (const path of ['data', 'key']) chownSync(join(source, path), 501, 20)
+      const mounts = [
+        { path: 'data', isData: true },
+        { path: 'key', isData: false },
+      ]
+      const place = { project: 'mac', adoptedDirectory: undefined }
+      const copy = () => files.synchronize(hosts[name], { ...place, directory: source, mounts })
+      await copy()
+      const dockerfile = `FROM ${base}\\nRUN echo app:x:1234:1234::/:/bin/sh >>/etc/passwd\\nUSER app`
+      lab.type(name, `printf '${dockerfile}' | DOCKER_BUILDKIT=0 docker build -q --network none -t mac -`)
+      const labels = ['project=mac', 'service=app', 'oneoff=False', 'container-number=1']
+      const options = [
+        ...labels.map((label) => `-l com.docker.compose.${label}`),
+        ...mounts.map((mount) => `-v ${pathOnHost(place, mount)}:/${mount.path}${mount.isData ? '' : ':ro'}`),
+      ]
+      lab.type(name, `docker create --name mac --network none ${options.join(' ')} mac sleep 1d`)
+      const volumes = mounts.map(({ path, isData }) => ({
+        type: 'bind',
+        source: join(source, path),
+        target: `/${path}`,
+        read_only: !isData,
+      }))
+      const model = { project: { name: 'mac', services: { app: { volumes } } }, directory: source, services: ['app'] }
+      const warnings = async () =>
+        mountAccessWarnings(cluster, await observeProject(cluster as Resources, 'mac', emptyProjectRecord()), model)
+      const ofStopped = await warnings()
+      assertMentions(ofStopped, 'user 1234', 'owner 501:20 ', 'write to ./data', 'read ./key')
+      lab.type(name, 'docker start mac')
+      assert.deepEqual(await warnings(), ofStopped)
+      const use = 'docker exec mac sh -c "touch /data/new && echo written; cat /key" 2>/dev/null || true'
+      assert.equal(lab.type(name, use), '')
+      lab.type(name, /"sudo (chown [^"]+)"/.exec(`${ofStopped}`)![1]!)
+      execSync(/"(chmod [^"]+)"/.exec(`${ofStopped}`)![1]!)
+      await copy()
+      assert.deepEqual(await warnings(), [])
+      assert.equal(lab.type(name, use), 'written\nsecret')
+      lab.type(name, 'docker rm -f mac')
+    })
 
   it('copies each version of a built image once, and follows a rebuild from the cache', async () => {
     for (const version of ['1', '2', '1']) {

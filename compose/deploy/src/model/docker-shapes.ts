@@ -40,9 +40,11 @@ export interface ContainerRequest {
     IpcMode?: string
     Links?: string[] | null
     Dns?: string[] | null
+    GroupAdd?: string[] | null
     Devices?: { PathOnHost: string }[] | null
     PortBindings?: Record<string, { HostIp?: string; HostPort?: string }[] | null> | null
     UTSMode?: string
+    UsernsMode?: string
     DeviceRequests?: unknown[] | null
     RestartPolicy?: { Name: string }
     LogConfig?: { Type?: string; Config?: Record<string, string> | null }
@@ -93,6 +95,8 @@ export interface ContainerDetails {
     Env?: string[] | null
     Hostname?: string
     MacAddress?: string
+    /** From the request, or else from the image. */
+    User?: string
     Tty?: boolean
     Healthcheck?: { Test?: string[] | null; Interval?: number; Retries?: number } | null
     ExposedPorts?: object | null

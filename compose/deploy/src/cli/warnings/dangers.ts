@@ -1,5 +1,6 @@
 /** The warnings of `up` about what works on a laptop, but is dangerous or fails on a server. */
 import type { Deployment } from '../../operations/projects/deployment.ts'
+import { mountAccessWarnings } from '../../operations/projects/mount-access.ts'
 import { containersOf } from '../../operations/projects/project-state.ts'
 import type { Resources } from '../../resources/resources.ts'
 import type { LocalProject } from '../commands/local-project.ts'
@@ -21,5 +22,6 @@ export async function warnOfDangers(
 
 async function findDangers(resources: Resources, { state }: Deployment, local: LocalProject): Promise<string[]> {
   const hostsOf = (service: string): string[] => containersOf(state, service).map(({ host }) => host)
-  return publicDatabaseWarnings(resources, local, hostsOf)
+  const warnings = [publicDatabaseWarnings(resources, local, hostsOf), mountAccessWarnings(resources, state, local)]
+  return (await Promise.all(warnings)).flat()
 }

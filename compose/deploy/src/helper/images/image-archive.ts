@@ -1,10 +1,14 @@
-/** Reads and filters the tar archives of `docker save` as streams. */
+/** Reads and filters the tar archives of `docker save` and `docker cp` as streams. */
 
 import { Writable } from 'node:stream'
 import { Channel } from '../channel.ts'
 
-interface ArchiveEntry {
+export interface ArchiveEntry {
   name: string
+  type: 'file' | 'directory' | 'other'
+  uid: number
+  gid: number
+  mode: number
   /** With the blocks of a preceding extended header. */
   header: Buffer
   size: number
@@ -13,6 +17,7 @@ interface ArchiveEntry {
 }
 
 const blockSize = 512
+const entryTypes: Record<string, ArchiveEntry['type']> = { 0: 'file', 5: 'directory' }
 const padded = (size: number): number => Math.ceil(size / blockSize) * blockSize
 
 export async function* withoutEntries(archive: AsyncIterable<Buffer>, names: readonly string[]): AsyncIterable<Buffer> {
@@ -34,7 +39,7 @@ export async function layerEntriesOf(archive: AsyncIterable<Buffer>): Promise<st
   return []
 }
 
-async function* entriesOf(archive: AsyncIterable<Buffer>): AsyncIterable<ArchiveEntry> {
+export async function* entriesOf(archive: AsyncIterable<Buffer>): AsyncIterable<ArchiveEntry> {
   const input = new Channel(archive, new Writable())
   let extension = Buffer.alloc(0)
   // A `ChannelClosed` would pass for the end of the plugin's connection.
@@ -57,9 +62,19 @@ async function* entriesOf(archive: AsyncIterable<Buffer>): AsyncIterable<Archive
       extension = Buffer.concat([header, await read(padded(ownSize))])
       continue
     }
-    const size = Number(/\d+ size=(\d+)\n/.exec(extension.toString('latin1'))?.[1] ?? ownSize)
-    const name = [field(345, 500), field(0, 100)].filter(Boolean).join('/')
-    yield { name, header: Buffer.concat([extension, header]), size, content: contentOf(size) }
+    const record = (key: string): string | undefined => new RegExp(`\\d+ ${key}=(.+)\\n`).exec(`${extension}`)?.[1]
+    const octal = (start: number): number => Number.parseInt(field(start, start + 8), 8)
+    const size = Number(record('size') ?? ownSize)
+    yield {
+      name: record('path') ?? [field(345, 500), field(0, 100)].filter(Boolean).join('/'),
+      type: entryTypes[field(156, 157)] ?? 'other',
+      uid: Number(record('uid') ?? octal(108)),
+      gid: Number(record('gid') ?? octal(116)),
+      mode: octal(100) & 0o7777,
+      header: Buffer.concat([extension, header]),
+      size,
+      content: contentOf(size),
+    }
     extension = Buffer.alloc(0)
   }
 }

@@ -21,7 +21,7 @@ stamp=$({
   [ -z "$1" ] || find "$1" -maxdepth 0 -printf '%C@\\0' || exit
   [ "$2" = 0 ] || find "\${@:3:$2}" -printf '%p %i %s %C@\\0' || exit
   shift $(($2 + 2))
-  [ $# = 0 ] || find -H "$@" -maxdepth 0 -printf '%p %i %y\\0'
+  [ $# = 0 ] || find -H "$@" -maxdepth 0 -printf '%p %i %y %U %G %m\\0'
 } | sha256sum)
 echo "stamp $stamp"`
 
@@ -45,7 +45,7 @@ export function localStampOf(sources: readonly string[]): string | undefined {
 }
 
 /**
- * Covers the read-only copies, each synchronization, and the existence of writable paths. Rollcall's starter has the host's files mounted.
+ * Covers the read-only copies, each synchronization, and the existence, owner and mode of writable paths. Rollcall's starter has the host's files mounted.
  * @param containers all containers of the host
  * @returns undefined if the starter cannot tell, or if a path is missing
  */

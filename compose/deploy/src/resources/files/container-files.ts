@@ -1,0 +1,66 @@
+/** Reads files as a container sees them, through Docker's archives. This works for a stopped container and for an image without a shell. */
+import { buffer } from 'node:stream/consumers'
+import type { ContainerOnHost } from '../../engine/hosts.ts'
+import { type ArchiveEntry, entriesOf } from '../../helper/images/image-archive.ts'
+import type { Owner } from '../../helper/protocol.ts'
+import type { FileAttributes } from '../../model/file-access.ts'
+
+export interface ContainerFile extends FileAttributes {
+  /** Relative to the requested path; '' for that path itself. */
+  path: string
+}
+
+const timeout = 5000
+
+/** Docker sends the content too, so a listing ends after this many bytes. */
+const listedBytesMax = 500_000
+
+/**
+ * The path itself, and then the first files and directories below it. Leaves out links and special files.
+ * @param root the host's user and group that the container sees as root. Docker's archives have the host's IDs
+ */
+export async function listContainerFiles(
+  container: ContainerOnHost,
+  path: string,
+  root: Owner,
+): Promise<ContainerFile[]> {
+  const files: ContainerFile[] = []
+  let bytes = 0
+  for await (const { name, type, uid, gid, mode, size, header, content } of archiveOf(container, path)) {
+    const relative = name.split('/').filter(Boolean).slice(1).join('/')
+    const owner = { uid: idInContainer(uid, root.uid), gid: idInContainer(gid, root.gid) }
+    if (type !== 'other') files.push({ path: relative, ...owner, mode, isDirectory: type === 'directory' })
+    bytes += header.length + size
+    if (bytes > listedBytesMax) break
+    await buffer(content)
+  }
+  return files
+}
+
+const idInContainer = (id: number, rootId: number): number => (id < rootId ? id : id - rootId)
+
+/** Returns '' for a missing file. */
+export async function readContainerFile(container: ContainerOnHost, path: string): Promise<string> {
+  try {
+    for await (const { size, content } of archiveOf(container, path))
+      if (size <= listedBytesMax) return (await buffer(content)).toString('utf8', 0, size)
+      else throw new Error(`${path} has ${size} bytes; expected at most ${listedBytesMax}`)
+  } catch (error) {
+    if ((error as { status?: number }).status !== 404) throw error
+  }
+  return ''
+}
+
+async function* archiveOf({ host, id }: ContainerOnHost, path: string): AsyncIterable<ArchiveEntry> {
+  const archive = await host.engine.stream({
+    method: 'GET',
+    path: `/containers/${id}/archive?${new URLSearchParams({ path })}`,
+    signal: AbortSignal.timeout(timeout),
+  })
+  try {
+    yield* entriesOf(archive)
+  } finally {
+    // Docker locks the container until the archive ends.
+    archive.destroy()
+  }
+}
