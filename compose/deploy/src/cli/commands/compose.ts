@@ -69,8 +69,8 @@ export async function compose(cluster: Cluster, words: string[], prepared?: Comp
   const log = (line: string): void =>
     void (drawsProgress && isComposeRunning ? postponedLines.push(line) : cluster.log(line))
   const proxy = createProxy({ ...cluster, log, inform: log })
-  // Only the user can enter the directory.
-  const directory = mkdtempSync(join(tmpdir(), 'rollcall-'))
+  // Only the user can enter the directory. On macOS, the path of a socket has at most 103 bytes, which leaves 75 for TMPDIR.
+  const directory = mkdtempSync(join(Buffer.byteLength(tmpdir()) > 75 ? '/tmp' : tmpdir(), 'rollcall-'))
   const socket = join(directory, 'docker.sock')
   const run: RunCompose = async (options = []) => {
     isComposeRunning = true
