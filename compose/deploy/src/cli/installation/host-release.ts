@@ -7,6 +7,7 @@ import { rollcallVersion } from 'registry/versions'
 import { command, docker, type Outcome, pipeFrom } from 'rollcall-installer/lib/command'
 import { fail } from 'rollcall-installer/lib/errors'
 import { inParallel } from 'rollcall-installer/lib/waiting'
+import { buildNetworkOptions, checkContainersStart } from 'rollcall-installer/remote/build-host'
 import { allImages, receiveFiles } from 'rollcall-installer/remote/delivery'
 import type { ExaminedHost } from 'rollcall-installer/remote/facts'
 
@@ -29,9 +30,11 @@ const sendFolder = (
   consume: (input: Readable) => Promise<Outcome>,
 ): Promise<Outcome> =>
   pipeFrom(
-    command`tar --format ${process.platform === 'darwin' ? 'gnutar' : 'gnu'} ${mode} - -C ${folder} .`.spawn({
-      env: { COPYFILE_DISABLE: '1' },
-    }),
+    command`tar --format ${command`tar --version`.text().includes('bsdtar') ? 'gnutar' : 'gnu'} ${mode} - -C ${folder} .`.spawn(
+      {
+        env: { COPYFILE_DISABLE: '1' },
+      },
+    ),
     consume,
   )
 
@@ -54,12 +57,11 @@ function packagedRelease(): HostRelease {
     )
   const sources = readFileSync(`${folder}/context/dist/sources`, 'utf8').trim()
 
-  async function build(host: ExaminedHost, name: string): Promise<void> {
-    if ((await imageLabel(host, name, 'rollcall.sources')) === sources) return
+  async function build(host: ExaminedHost, name: string, network: readonly string[]): Promise<void> {
     const attempt = (buildKit: number): Promise<Outcome> =>
       sendFolder(`${folder}/context`, '-czf', (input) =>
         host.machine.run(
-          command`env DOCKER_BUILDKIT=${buildKit} BUILDX_NO_DEFAULT_ATTESTATIONS=1 docker build --force-rm -f ${name}.Dockerfile -t rollcall/${name}
+          command`env DOCKER_BUILDKIT=${buildKit} BUILDX_NO_DEFAULT_ATTESTATIONS=1 docker build --force-rm ${network} -f ${name}.Dockerfile -t rollcall/${name}
         --label rollcall.sources=${sources} --build-arg NODE_IMAGE=${baseImage()} --build-arg VERSION=${rollcallVersion} -`,
           { input },
         ),
@@ -79,9 +81,15 @@ function packagedRelease(): HostRelease {
     sources,
     installFiles: filesIn(`${folder}/files`),
     async installImages(host, names) {
+      const labels = await inParallel(names, (name) => imageLabel(host, name, 'rollcall.sources'))
+      const [first, ...others] = names.filter((_, index) => labels[index] !== sources)
+      if (first === undefined) return
+      // A member has proved that containers start.
+      if (!host.isAgentRunning) await checkContainersStart(host.machine, baseImage())
+      const network = await buildNetworkOptions(host.machine)
       // The first build makes the stages that the other builds share.
-      await inParallel(names.slice(0, 1), (name) => build(host, name))
-      await inParallel(names.slice(1), (name) => build(host, name))
+      await build(host, first, network)
+      await inParallel(others, (name) => build(host, name, network))
     },
   }
 }
