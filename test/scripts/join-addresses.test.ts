@@ -7,16 +7,16 @@ import { installerCall } from './installer-process.ts'
 import { needNamespaces, systemPath } from './namespaces.ts'
 
 const program = installerCall(
-  'join/addresses join/state host/installation lib/command',
-  `const host = new Installation(args[0]), run = new Joining(host, { joinIp: args[1] })
-  chooseAddresses(run, args[2])
+  'join/addresses host/installation lib/command',
+  `const host = new Installation(args[0])
+  const { joinIp } = chooseAddresses(host, { joinIp: args[1], publicIp: args[2] })
   if (host.publicIp.includes(':')) {
     new Command('ip route add default via fd77::1 dev lan0 proto ra'.split(' ')).must()
     host.composeFile = 'compose.yml:network.yml:secure.yml'
-    useIpv6({ host, profiles: ['app'] })
+    useIpv6(host, ['app'])
     assert.equal(host.composeFile, 'host-network.yml:on-host-network.yml:secure.yml:ipv6.yml')
   }
-  console.error(host.publicIp, 'joins', run.joinIp || 'none')`,
+  console.error(host.publicIp, 'joins', joinIp || 'none')`,
 )
 
 /** Runs `chooseAddresses` on a host of its own: with these addresses, names and settings, and no Docker. */

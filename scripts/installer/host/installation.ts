@@ -121,6 +121,11 @@ export class Installation {
     ]
   }
 
+  /** The ID of the agent's container, or else empty. Compose may replace the container, so each use asks Docker. */
+  get agent(): string {
+    return this.container('registry')
+  }
+
   /** The ID of the service's newest container, running or not. Empty without a container. */
   container(service: string, project = this.project): string {
     const ids = docker`ps -aq --no-trunc --filter label=com.docker.compose.project=${project}

@@ -85,6 +85,10 @@ export async function failureOf(activity: string, command: Command): Promise<str
 }
 
 export async function applyPhases(phases: readonly Phase[], isDryRun: boolean): Promise<void> {
-  if (isDryRun) say(`nothing was changed. Without --dry-run, this script takes these steps:\n${listPhases(phases)}`)
+  if (isDryRun) sayDryRun(phases)
   else for (const { apply } of phases) await apply()
+}
+
+export function sayDryRun(phases: readonly Pick<Phase, 'title'>[]): void {
+  say(`nothing was changed. Without --dry-run, this script takes these steps:\n${listPhases(phases)}`)
 }

@@ -16,7 +16,7 @@ import { command, docker, when } from '../lib/command.ts'
 import { fail } from '../lib/errors.ts'
 import { wordsOf } from '../lib/text.ts'
 import { listed } from './options.ts'
-import type { Joining } from './state.ts'
+import type { Addresses } from './plan.ts'
 
 export const isAddress = (word: string): boolean =>
   word.includes(':')
@@ -34,26 +34,33 @@ const globalAddresses = (family: number, ...filter: string[]): InterfaceAddress[
     .map(parseInterfaceAddress)
     .filter(isOuterInterface)
 
-const described = (addresses: InterfaceAddress[]): string =>
+const described = (addresses: readonly InterfaceAddress[]): string =>
   addresses.map(({ address, device }) => `${address} on ${device}`).join(', ')
 
-/** @param given the value of --public-ip. @returns what was chosen, and why */
-export function chooseAddresses(run: Joining, given = ''): string {
-  const { host } = run
+/**
+ * Sets the host's public address.
+ * @param request has the member and the value of --public-ip from the command line
+ * @returns the addresses, and a sentence about the choice
+ */
+export function chooseAddresses(
+  host: Installation,
+  request: { joinIp: string; publicIp?: string | undefined },
+): Addresses & { explanation: string } {
+  const given = request.publicIp ?? ''
   const fixed = given || host.setting('PUBLIC_IP')
   const preferred = fixed ? familyOf(fixed) : globalAddresses(4).length > 0 ? 4 : 6
-  resolveMembers(run, preferred)
-  const family = !fixed && run.members[0] ? familyOf(run.members[0]) : preferred
-  run.candidates = globalAddresses(family)
+  const { joinIp, members } = resolveMembers(host, request.joinIp, preferred)
+  const family = !fixed && members[0] ? familyOf(members[0]) : preferred
+  const candidates = globalAddresses(family)
   const [address, reason] = fixed
-    ? checkFixedAddress(run, withoutBrackets(fixed), given !== '')
-    : detectAddress(run, family)
+    ? checkFixedAddress(candidates, withoutBrackets(fixed), given !== '')
+    : detectAddress(candidates, members[0], family)
   host.publicIp =
     ownAddress(address) ||
     fail(
-      `${address} (${reason}) is not an address of this host, which has ${described(run.candidates)}. If the host is behind NAT, use one of its local addresses that the other hosts can reach, or add --tunnel (docs/guides/nat.md)`,
+      `${address} (${reason}) is not an address of this host, which has ${described(candidates)}. If the host is behind NAT, use one of its local addresses that the other hosts can reach, or add --tunnel (docs/guides/nat.md)`,
     )
-  for (const member of run.members) {
+  for (const member of members) {
     if (ownAddress(member) === host.publicIp)
       fail(`${member} is this host's own address; pass the address of another member, or no address on the first host`)
     if (familyOf(member) !== familyOf(host.publicIp))
@@ -61,15 +68,20 @@ export function chooseAddresses(run: Joining, given = ''): string {
         `${member} cannot be reached from ${host.publicIp}, because one address is IPv4 and the other is IPv6. Pass an address of the same family to --public-ip, or join through another address of that host`,
       )
   }
-  const others = described(run.candidates.filter((each) => each.address !== host.publicIp))
-  return `using the public address ${host.publicIp} (${reason})${others && `. This host also has ${others}; to choose another address, use --public-ip ADDRESS`}`
+  const others = described(candidates.filter((each) => each.address !== host.publicIp))
+  const explanation = `using the public address ${host.publicIp} (${reason})${others && `. This host also has ${others}; to choose another address, use --public-ip ADDRESS`}`
+  return { joinIp, members, candidates, explanation }
 }
 
 /** Resolves names, because a container does not see this host's /etc/hosts. The setting in compose/.env stays as it is written. */
-export function resolveMembers(run: Joining, family: number): void {
-  const saved = run.host.setting('JOIN_IP')
-  const origin = run.joinIp ? 'on the command line' : 'in JOIN_IP in compose/.env'
-  const members = listed(run.joinIp || saved).map((word) => {
+export function resolveMembers(
+  host: Installation,
+  given: string,
+  family: number,
+): Pick<Addresses, 'joinIp' | 'members'> {
+  const saved = host.setting('JOIN_IP')
+  const origin = given ? 'on the command line' : 'in JOIN_IP in compose/.env'
+  const members = listed(given || saved).map((word) => {
     const [, name = word, port = ''] = /^\[([^\]]+)\](:\d{1,5})?$/.exec(word) ?? /^([^:]+)(:\d{1,5})$/.exec(word) ?? []
     refuseLinkLocal(name, origin)
     const address =
@@ -77,8 +89,8 @@ export function resolveMembers(run: Joining, family: number): void {
       fail(`expected the IP address or a resolvable name of a host to join, received "${word}" ${origin}`)
     return { address, word: port ? urlHost(address) + port : address }
   })
-  run.members = members.map(({ address }) => address)
-  run.joinIp = run.joinIp ? members.map(({ word }) => word).join(' ') : saved
+  const joinIp = given ? members.map(({ word }) => word).join(' ') : saved
+  return { joinIp, members: members.map(({ address }) => address) }
 }
 
 function lookUp(name: string, family: number): string | undefined {
@@ -95,7 +107,7 @@ function refuseLinkLocal(address: string, origin: string): void {
 }
 
 function checkFixedAddress(
-  { candidates }: Joining,
+  candidates: readonly InterfaceAddress[],
   address: string,
   isOption: boolean,
 ): [address: string, reason: string] {
@@ -109,7 +121,11 @@ function checkFixedAddress(
   return [address, isOption ? 'set with --public-ip' : 'set in compose/.env']
 }
 
-function detectAddress({ candidates, members: [member] }: Joining, family: number): [address: string, reason: string] {
+function detectAddress(
+  candidates: readonly InterfaceAddress[],
+  member: string | undefined,
+  family: number,
+): [address: string, reason: string] {
   const first =
     candidates[0]?.address ??
     fail('this host has only a loopback address; configure a network address, or specify an address with --public-ip')
@@ -139,7 +155,7 @@ export function chooseDnsAddress(host: Installation): void {
 }
 
 /** Containers have IPv6 only if Docker is configured for it, so the agent and the demo use the host's network. */
-export function useIpv6({ host, profiles }: Joining): void {
+export function useIpv6(host: Installation, profiles: readonly string[]): void {
   if (profiles.includes('socket-proxy'))
     fail(
       'the socket-proxy profile requires a container network, which has no IPv6; remove socket-proxy from COMPOSE_PROFILES in compose/.env, and also remove REGISTRATOR_ENGINE, DOCKER_SOCKET and PROXIED_SOCKET',

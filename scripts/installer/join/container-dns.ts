@@ -18,42 +18,56 @@ import { isRoot } from '../host/files.ts'
 import type { Installation } from '../host/installation.ts'
 import { answersDns, hostNameServers } from '../host/name-servers.ts'
 import { awaitNetwork } from '../host/network-container.ts'
-import { consents, printError, say } from '../host/terminal.ts'
+import { consents, isForPlugin, printError, say } from '../host/terminal.ts'
 import { docker } from '../lib/command.ts'
 import { fail } from '../lib/errors.ts'
 import { sayFirewallRules } from './firewall-advice.ts'
-import { awaitMembership } from './membership.ts'
+import { awaitMembership, type ClusterView } from './membership.ts'
+import type { JoinPlan } from './plan.ts'
 import { lacksUserlandProxy } from './settings.ts'
-import type { Joining } from './state.ts'
 
-export async function setUpContainerDns(run: Joining): Promise<void> {
-  const { host } = run
+export interface ContainerDns {
+  /** A firewall keeps the containers from reaching the agent. */
+  readonly isFirewalled: boolean
+  /** Renewed if Docker was restarted. */
+  readonly cluster: ClusterView
+}
+
+export async function setUpContainerDns(plan: JoinPlan, cluster: ClusterView): Promise<ContainerDns> {
+  const { host, options } = plan
   // A missing userland proxy looks like a firewall, and has its own warning.
-  run.isFirewalled = (await isFirewalled(host)) && (host.usesHostNetwork || !lacksUserlandProxy())
+  const isFirewalled = (await blocksContainers(host)) && (host.usesHostNetwork || !lacksUserlandProxy())
+  const before: ContainerDns = { isFirewalled, cluster }
   // Deployed projects do not depend on Docker's DNS servers.
-  if (run.isForPlugin) return
-  if (!run.options.dockerDns) {
-    if (!(await lacksNames(run))) return
-    if (dockerAsksAgent(host)) return sayBlocked(host)
-    if (!agreesToDockerDns(host)) return
-  }
+  if (isForPlugin) return before
+  if (!options.dockerDns && !(await offerDockerDns(host, before))) return before
+  let after = before
   if (!dockerAsksAgent(host)) {
     await useDockerDns(host)
-    await awaitMembership(run)
+    after = { isFirewalled, cluster: await awaitMembership(plan) }
   }
-  if (await lacksNames(run)) sayBlocked(host)
+  if (await lacksNames(host, after)) sayBlocked(host)
   else say('all containers on this host now use the agent for DNS')
+  return after
+}
+
+/** Asks only if the change would help. @returns whether the user wants the agent as Docker's DNS server */
+async function offerDockerDns(host: Installation, dns: ContainerDns): Promise<boolean> {
+  if (!(await lacksNames(host, dns))) return false
+  if (!dockerAsksAgent(host)) return agreesToDockerDns(host)
+  sayBlocked(host)
+  return false
 }
 
 /** A container asks twice, because the agent may have been busy. */
-async function isFirewalled({ dnsBind }: Installation): Promise<boolean> {
+async function blocksContainers({ dnsBind }: Installation): Promise<boolean> {
   const answers = (network: string): Promise<boolean> => answersDns(dnsBind, 'consul.service.consul', network)
   return !(await answers('bridge')) && (await answers('host')) && !(await answers('bridge'))
 }
 
 /** Retries, because the rules come a moment after the network, and the name a moment after an election. */
-const lacksNames = async ({ host, hasLeader, isFirewalled }: Joining): Promise<boolean> =>
-  hasLeader &&
+const lacksNames = async (host: Installation, { cluster, isFirewalled }: ContainerDns): Promise<boolean> =>
+  cluster.hasLeader &&
   !isFirewalled &&
   host.hasNetwork &&
   (await awaitNetwork(host)) &&

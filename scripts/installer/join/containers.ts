@@ -6,11 +6,11 @@ import type { Installation } from '../host/installation.ts'
 import { say, sayDetail } from '../host/terminal.ts'
 import { command, docker, onTerminal, when } from '../lib/command.ts'
 import { fail } from '../lib/errors.ts'
-import type { Joining } from './state.ts'
+import { isSecured, type JoinPlan } from './plan.ts'
 
 const demos = ['app', 'client']
 
-export async function provideNeededImages({ host, profiles, joinIp }: Joining, needsEntry: boolean): Promise<void> {
+export async function provideNeededImages({ host, profiles, joinIp }: JoinPlan, needsEntry: boolean): Promise<void> {
   const imagesFor = (names: string[]): string[] => [
     'registry',
     'registrator',
@@ -27,14 +27,16 @@ export async function provideNeededImages({ host, profiles, joinIp }: Joining, n
   if (!(await provideImages(host, needed))) say('the build failed (see above); continuing with the existing images')
 }
 
-export async function upgradeIfOutdated({ host, agent, isSecured, options }: Joining): Promise<void> {
+/** @param isConfirmed the user has agreed to a restart of the agent */
+export async function upgradeIfOutdated(plan: JoinPlan, isConfirmed: boolean): Promise<void> {
+  const { host } = plan
+  const { agent } = host
   // A stopped agent must not start before it is secured.
-  if (!agent || (isSecured && !isRunning(agent))) return
+  if (!agent || (isSecured(plan) && !isRunning(agent))) return
   const isOutdated = host.isOutdated('registry') || hasStandby() || (host.isInTunnel && host.isOutdated('network'))
   if (
     isOutdated &&
-    !(await command`${host.root}/scripts/upgrade.sh --no-build ${when(options.isConfirmed, '--yes')}`.start(onTerminal))
-      .ok
+    !(await command`${host.root}/scripts/upgrade.sh --no-build ${when(isConfirmed, '--yes')}`.start(onTerminal)).ok
   )
     fail('')
 }
@@ -59,7 +61,7 @@ export async function startContainers(host: Installation, ...services: string[])
   fail(`another process is using ${taken}; run "ss -lntup" as root to identify it`)
 }
 
-export async function startProject({ host, profiles }: Joining): Promise<void> {
+export async function startProject({ host, profiles }: JoinPlan): Promise<void> {
   sayDetail(`starting: ${host.compose} up -d, in compose/`)
   await startContainers(host)
   const agent =

@@ -15,14 +15,13 @@ import {
 } from '../host/entry-containers.ts'
 import { textOf, writeUserFile } from '../host/files.ts'
 import type { Installation } from '../host/installation.ts'
-import { patiently } from '../host/terminal.ts'
+import { isForPlugin, patiently } from '../host/terminal.ts'
 import { command, docker, type Outcome, when } from '../lib/command.ts'
 import { entryFiles, variableOf } from '../lib/entry-settings.ts'
 import { fail } from '../lib/errors.ts'
 import { lastLine, linesOf } from '../lib/text.ts'
 import type { EntryPlan } from './entry-settings.ts'
 import { sayVrrpRule } from './firewall-advice.ts'
-import type { Joining } from './state.ts'
 
 export function saveEntryFiles(host: Installation, entry: EntryPlan): void {
   for (const file of ['hook', 'hookSettings', 'dnsCredentials'] as const) {
@@ -67,7 +66,7 @@ export function checkFloatingAddress(host: Installation, address: string): void 
   if (!ok) fail(`--floating-ip: ${all}. Then run this script again`)
 }
 
-export function startFloatingAddress({ host, isForPlugin }: Joining, address: string): void {
+export function startFloatingAddress(host: Installation, address: string): void {
   const label = address && changedSettings(floatingContainer, 'rollcall/entry', floatingProgram(host), address)
   if (label === undefined) return
   stopFloatingAddress(host)

@@ -19,7 +19,7 @@ import {
   shippedHooks,
 } from '../lib/entry-settings.ts'
 import { fail } from '../lib/errors.ts'
-import type { Joining } from './state.ts'
+import type { JoinRequest, Tunnel } from './plan.ts'
 
 export interface EntryPlan extends EntrySettings {
   acmeCaFile: string
@@ -32,8 +32,8 @@ export const hasOwnRoutes = (host: Pick<Installation, 'setting'>): boolean =>
   !/providers\.file/i.test(host.setting('TRAEFIK_OPTIONS'))
 
 /** Undefined for a host without Traefik. */
-export function planEntry(run: Joining): EntryPlan | undefined {
-  const { host, options } = run
+export function planEntry(request: JoinRequest, tunnel: Tunnel | undefined): EntryPlan | undefined {
+  const { host, options } = request
   if (!(options.traefik ?? host.setting('TRAEFIK') === 'yes')) {
     if (options.email) fail('--https requires Traefik; add --with traefik')
     if (options.floatingIp || options.hook) fail('--floating-ip and --entry-hook require Traefik; add --with traefik')
@@ -41,7 +41,7 @@ export function planEntry(run: Joining): EntryPlan | undefined {
       fail('--hook-settings, --dns-challenge and --dns-credentials require Traefik; add --with traefik')
     return undefined
   }
-  const entry = readSettings(run)
+  const entry = readSettings(request)
   checkEntrySettings(entry)
   const warning = checkAccountEmail(entry, {
     // Over SSH, the address comes from a program that has checked it, or from the other entry hosts.
@@ -53,7 +53,7 @@ export function planEntry(run: Joining): EntryPlan | undefined {
     fail(
       "--floating-ip and --entry-hook need Traefik's file provider; remove --providers.file from TRAEFIK_OPTIONS in compose/.env",
     )
-  if (host.setting('HTTP_BIND').startsWith('127.') && !run.tunnel)
+  if (host.setting('HTTP_BIND').startsWith('127.') && !tunnel)
     fail(
       `Traefik runs in a container, so it cannot reach the agent at HTTP_BIND=${host.setting('HTTP_BIND')}; set HTTP_BIND=${host.dnsBind} in compose/.env`,
     )
@@ -68,7 +68,7 @@ export function planEntry(run: Joining): EntryPlan | undefined {
   return entry
 }
 
-function readSettings({ host, options }: Joining): EntryPlan {
+function readSettings({ host, options }: JoinRequest): EntryPlan {
   const isCopy = (file: keyof typeof entryFiles, path: string): boolean =>
     [path, entryPath(host, file)].every(existsSync) && realpathSync(path) === realpathSync(entryPath(host, file))
   const savedPath = (file: keyof typeof entryFiles, key: string, isUsed: unknown): string =>

@@ -11,8 +11,7 @@ import { fail } from '../lib/errors.ts'
 import { linesOf, sha256, shellQuoted } from '../lib/text.ts'
 import { imageKeys, packFiles, packImages } from '../remote/delivery.ts'
 import { Machine } from '../remote/machine.ts'
-import { createJoinToken } from './management-token.ts'
-import type { Joining } from './state.ts'
+import { createJoinToken, type ManagementToken } from './management-token.ts'
 
 export const filesContainer = 'rollcall-join-files'
 const here = new Machine('')
@@ -104,8 +103,12 @@ async function fillVolume(host: Installation, stage: string): Promise<void> {
   docker`cp ${stage}/. ${filesContainer}:/files`.must()
 }
 
-export async function sayNextHost(run: Joining): Promise<void> {
-  const { host } = run
+/** @param projects the value of NETWORK_PROJECTS */
+export async function sayNextHost(
+  host: Installation,
+  managementToken: ManagementToken | undefined,
+  projects = '',
+): Promise<void> {
   const isServing = await isHandingOut(host)
   if (host.isInTunnel && !isServing)
     return say(
@@ -117,7 +120,8 @@ export async function sayNextHost(run: Joining): Promise<void> {
       ? ` --network${host.isSecure ? '' : ' --insecure'}`
       : ''
   const token =
-    host.isSecure && ((run.managementToken ? createJoinToken(run, '-uses=2', '-ttl=24h') : undefined) ?? '-')
+    host.isSecure &&
+    ((managementToken ? createJoinToken(host, managementToken, '-uses=2', '-ttl=24h') : undefined) ?? '-')
   if (isServing) {
     say('to add another host, run this join command on it within an hour (the host needs only Docker):')
     print(`  ${joinCommand(host)}${token === false ? '' : ` --secure ${token}`}${network}`)
@@ -140,7 +144,7 @@ export async function sayNextHost(run: Joining): Promise<void> {
       `new hosts need TCP port ${filesPort(host)} of this host while they join. The port closes after an hour; to close it earlier, run: docker rm -fv ${filesContainer}`,
     )
   // The join command also upgrades hosts that list other projects.
-  if (run.projects) say(`add --projects ${run.projects} on each host that will run part of these projects`)
+  if (projects) say(`add --projects ${projects} on each host that will run part of these projects`)
 }
 
 /** Downloads the file `join`, compares its hash, and runs the file. Works in every shell. */

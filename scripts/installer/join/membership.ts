@@ -1,36 +1,50 @@
 /** Waits until the cluster has accepted this host, or has too few servers to elect a leader. */
 import { askCluster, registryCommand } from '../host/agent.ts'
 import { keepsRestarting, showLog } from '../host/engine.ts'
-import { say } from '../host/terminal.ts'
+import { isForPlugin, say } from '../host/terminal.ts'
 import { docker } from '../lib/command.ts'
 import { fail } from '../lib/errors.ts'
 import { pause, stopwatch } from '../lib/waiting.ts'
+import type { JoinPlan } from './plan.ts'
 import { failUnreached, seemsBehindNat } from './reachability.ts'
-import type { Joining } from './state.ts'
 
 /** In seconds: for the whole join, for a refusal to be final, for a leader despite too few servers, and for contact through NAT. */
 const timeouts = { member: 90, refusal: 15, leader: 5, nat: 20 }
 
-export async function awaitMembership(run: Joining): Promise<void> {
-  const { agent, joinIp, host } = run
+/** What this host's agent knows about the cluster. */
+export interface ClusterView {
+  readonly hasLeader: boolean
+  /** The number of live servers that will vote. */
+  readonly servers: number
+  readonly expectedServers: number
+  /** The output of `registry members`. Empty in a run for the plugin. */
+  readonly memberTable: string
+}
+
+export async function awaitMembership(plan: JoinPlan): Promise<ClusterView> {
+  const { joinIp, host } = plan
+  const { agent } = host
   const elapsed = stopwatch()
   let sinceContact: (() => number) | undefined
-  run.expectedServers = Number(run.servers) || (joinIp ? 3 : 1)
+  let expectedServers = Number(plan.servers) || (joinIp ? 3 : 1)
+  const viewWith = (hasLeader: boolean, servers: number): ClusterView => {
+    const memberTable = isForPlugin ? '' : registryCommand(agent, 'members').text()
+    return { hasLeader, servers, expectedServers, memberTable }
+  }
   for (let nextReport = 10; ; await pause(0.3)) {
     const answer = await askCluster(agent, 'await-member', {
       host: host.name,
       joins: joinIp !== '',
-      expectedServers: run.expectedServers,
+      expectedServers,
       wasConnected: sinceContact !== undefined,
     })
     const state = answer?.state
-    run.hasLeader = state === 'member'
-    run.serverCount = answer?.servers ?? 0
-    run.expectedServers = answer?.expectedServers ?? run.expectedServers
+    const servers = answer?.servers ?? 0
+    expectedServers = answer?.expectedServers ?? expectedServers
+    if (state === 'member') return viewWith(true, servers)
     // The last member of a cluster may still have the address of a removed host in JOIN_IP.
-    if (state === 'alone' && run.hasData && !run.options.joinIp)
-      run.hasLeader = (await askCluster(agent, 'has-leader', {})) === true
-    if (run.hasLeader) break
+    const mayBeLastMember = state === 'alone' && plan.hasData && !plan.options.joinIp
+    if (mayBeLastMember && (await askCluster(agent, 'has-leader', {}))) return viewWith(true, servers)
     if (state === 'connected' || state === 'unreached') sinceContact ??= stopwatch()
     if (keepsRestarting(agent)) {
       showLog(agent)
@@ -39,17 +53,17 @@ export async function awaitMembership(run: Joining): Promise<void> {
     const waited = elapsed()
     const known = sinceContact?.() ?? 0
     const reason = joinIp && lastRefusal(agent)
-    if (isRefused(run, reason, waited >= timeouts.refusal)) {
+    if (isRefused(plan, reason, waited >= timeouts.refusal)) {
       // A refused agent sees the members too.
-    } else if (state === 'unreached' && (waited >= timeouts.member || (seemsBehindNat(run) && known >= timeouts.nat)))
-      await failUnreached(run, waited)
-    else if (state === 'connected' && run.serverCount < run.expectedServers && known >= timeouts.leader) break
-    if (waited >= timeouts.member) failAfterTimeout(run, waited, reason, sinceContact !== undefined)
+    } else if (state === 'unreached' && (waited >= timeouts.member || (seemsBehindNat(plan) && known >= timeouts.nat)))
+      await failUnreached(plan, waited)
+    else if (state === 'connected' && servers < expectedServers && known >= timeouts.leader)
+      return viewWith(false, servers)
+    if (waited >= timeouts.member) failAfterTimeout(plan, waited, reason, sinceContact !== undefined)
     if (waited < nextReport) continue
     say(`waiting for the cluster (${waited} s)${reason && `: ${reason}`}`)
     nextReport = waited + 10
   }
-  if (!run.isForPlugin) run.memberTable = registryCommand(agent, 'members').text()
 }
 
 const lastRefusal = (agent: string): string =>
@@ -57,7 +71,7 @@ const lastRefusal = (agent: string): string =>
     -1,
   )?.[1] ?? ''
 
-function isRefused({ joinIp }: Joining, reason: string, isFinal: boolean): boolean {
+function isRefused({ joinIp }: JoinPlan, reason: string, isFinal: boolean): boolean {
   // Agents up to 0.5.0 send no code.
   const isNameTaken = /\[name-taken | is taken/.test(reason)
   const isSecured = reason.includes('encryption is not configured')
@@ -71,7 +85,7 @@ function isRefused({ joinIp }: Joining, reason: string, isFinal: boolean): boole
 }
 
 function failAfterTimeout(
-  { agent, joinIp, host: { name, publicIp } }: Joining,
+  { joinIp, host: { agent, name, publicIp } }: JoinPlan,
   waited: number,
   reason: string,
   hadContact: boolean,

@@ -1,5 +1,6 @@
 /** Decides about the private network and the projects that span hosts, and changes nothing. */
 import { holderOf, inspect, isRunning, isTaken } from '../host/engine.ts'
+import type { Installation } from '../host/installation.ts'
 import { hasTunnel } from '../host/network-container.ts'
 import { sayNetworkGuests } from '../host/network-removal.ts'
 import { say, sayDetail } from '../host/terminal.ts'
@@ -7,32 +8,32 @@ import { isPort } from '../lib/addresses.ts'
 import { docker } from '../lib/command.ts'
 import { fail } from '../lib/errors.ts'
 import { parseProjects } from './options.ts'
-import type { Joining } from './state.ts'
+import { type HostDescription, isSecured, type JoinRequest } from './plan.ts'
 
-export function chooseNetwork(run: Joining): void {
-  const { host, options } = run
+export function chooseNetwork(request: JoinRequest, { profiles, tunnel }: HostDescription): void {
+  const { host, options } = request
   if (options.network === false) {
     sayNetworkGuests(host)
     host.composeFile = host.composeFile.replace(/(^|:)(on-host-)?network\.yml/, '')
   }
-  if (options.network && !run.isSecured && !options.insecure)
+  if (options.network && !isSecured(request) && !options.insecure)
     fail(
       '--network: this cluster is unsecured, so any host could join it and reach every container in the private network. Add --secure to secure the cluster, or --insecure to accept the risk',
     )
-  if (options.network || host.hasNetwork) checkPorts(run)
+  if (options.network || host.hasNetwork) checkPorts(host)
   if (!options.network || host.hasNetwork) return
-  if (run.profiles.includes('socket-proxy'))
+  if (profiles.includes('socket-proxy'))
     fail(
       '--network must create a Docker network, but the socket-proxy profile gives Rollcall read-only access to Docker; remove socket-proxy from COMPOSE_PROFILES in compose/.env, and also remove REGISTRATOR_ENGINE, DOCKER_SOCKET and PROXIED_SOCKET',
     )
   host.composeFile = `${host.composeFile || 'compose.yml'}:${host.usesHostNetwork ? 'on-host-' : ''}network.yml`
   sayDetail(
-    `containers on all hosts can reach each other in the Docker network "rollcall"${run.tunnel ? '' : `; your firewall must allow UDP port ${host.networkPorts.wireGuard} between the hosts`}`,
+    `containers on all hosts can reach each other in the Docker network "rollcall"${tunnel ? '' : `; your firewall must allow UDP port ${host.networkPorts.wireGuard} between the hosts`}`,
   )
 }
 
 /** An agent that cannot start again would leave this host without DNS. */
-function checkPorts({ host, agent }: Joining): void {
+function checkPorts(host: Installation): void {
   const {
     dnsBind,
     networkPorts: { dns, wireGuard, listener },
@@ -45,7 +46,7 @@ function checkPorts({ host, agent }: Joining): void {
     fail(
       `NETWORK_LISTENER_PORT in compose/.env: expected a port number other than NETWORK_DNS_PORT (${dns}), received "${listener}"`,
     )
-  const state = inspect(agent, '{{.State.Running}} {{json .Config.Env}}')
+  const state = inspect(host.agent, '{{.State.Running}} {{json .Config.Env}}')
   if (
     !(state.startsWith('true ') && state.includes(`"NETWORK_DNS_PORT=${dns}"`)) &&
     isTaken(['tcp', 'udp'], dns, dnsBind)
@@ -65,9 +66,11 @@ function checkPorts({ host, agent }: Joining): void {
 }
 
 /** @returns the value of NETWORK_PROJECTS */
-export function chooseProjects({ host, isSecured, options: { projects } }: Joining): string {
+export function chooseProjects(request: JoinRequest): string {
+  const { host } = request
+  const { projects } = request.options
   if (!projects) return projects ?? (host.hasNetwork ? parseProjects(host.setting('NETWORK_PROJECTS')) : '')
-  if (!isSecured)
+  if (!isSecured(request))
     fail(
       "--projects: this cluster is unsecured, so any host could join it and impersonate a project's database. Add --secure on each host, which secures an existing cluster without downtime (docs/guides/security.md)",
     )

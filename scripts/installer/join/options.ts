@@ -58,7 +58,7 @@ export function parseJoinOptions(args: readonly string[]): JoinOptions {
   if (options.handsOut && (args.at(-1) !== '--hand-out' || operands.length > 0 || options.isDryRun))
     fail('--hand-out cannot be combined with other arguments')
   options.targets = parseTargets(operands.filter(isSshTarget))
-  if (options.tunnel) implyTunnelOptions(options)
+  if (options.tunnel) Object.assign(options, withTunnel(options))
   const words = operands.filter((word) => !isSshTarget(word))
   if (options.secure && words.length > 2)
     fail(`expected an address and a join token, received ${words.length} arguments`)
@@ -114,11 +114,11 @@ export function parseProjects(text: string): string {
   return listed(text).join().toLowerCase()
 }
 
-export function implyTunnelOptions(options: JoinOptions): void {
+/** Adds the options that the tunnel implies. */
+export function withTunnel(options: JoinOptions): JoinOptions {
   if (options.insecure)
     fail('--tunnel cannot be combined with --insecure, because only a secured cluster can admit hosts to the tunnel')
   if (options.network === false)
     fail('--tunnel cannot be combined with --no-network, because the tunnel is part of the private network')
-  options.secure = true
-  options.network = true
+  return { ...options, secure: true, network: true }
 }

@@ -12,40 +12,40 @@ import { copyFiles, imageKeys, packImages, sendEntrySettings } from '../remote/d
 import { checkRequirementsOn, type ExaminedHost, examine, examineAll } from '../remote/facts.ts'
 import { Machine } from '../remote/machine.ts'
 import { testPorts } from '../remote/port-test.ts'
-import { createJoinToken, failWithoutToken, requireManagementToken } from './management-token.ts'
-import type { Joining } from './state.ts'
+import { createJoinToken, failWithoutToken, type ManagementToken, requireManagementToken } from './management-token.ts'
+import { type HostDescription, isSecured, type JoinPlan, type JoinRequest, type OtherHost } from './plan.ts'
 
-type OtherHost = Joining['others'][number]
 const here = new Machine('')
 
 /** A new host is like this host. A member stays in or out unless an option says otherwise. */
-const getsNetwork = ({ host, options }: Joining, { cluster }: { cluster: string }): boolean =>
+const getsNetwork = ({ host, options }: JoinRequest, { cluster }: { cluster: string }): boolean =>
   options.network ?? (!cluster && host.hasNetwork)
 
-/** Fails with the obstacles of all hosts, and changes nothing. */
-export async function examineOtherHosts(run: Joining): Promise<void> {
-  const { host, options } = run
-  const { cluster } = savedState(run.agent)
-  run.others = await examineAll(
+/** Fails with the obstacles of all hosts, and changes nothing. @returns the hosts, and the token if adding them requires the token */
+export async function examineOtherHosts(
+  request: JoinRequest,
+  description: HostDescription,
+): Promise<{ others: OtherHost[]; token: ManagementToken | undefined }> {
+  const { host, options } = request
+  const { cluster } = savedState(host.agent)
+  const others = await examineAll(
     options.targets.map((target) => new Machine(target)),
     { rootOption: options.dockerDns ? '--docker-dns' : '' },
-    (machine) => check(run, machine),
-    (other, earlier) => compare(run, cluster, other, earlier),
+    (machine) => check(request, machine),
+    (other, earlier) => compare({ ...request, ...description }, cluster, other, earlier),
   )
+  const addsHosts = !options.isDryRun && others.some((other) => !other.cluster)
   // A cluster that is secured in this run creates its management token.
-  if (
-    !options.isDryRun &&
-    run.others.some((other) => !other.cluster) &&
-    (options.joinToken || (host.isSecure && cluster))
-  )
-    await requireManagementToken(run)
-  say(`connected over SSH to ${run.others.map(({ name, address }) => `${name} (${address})`).join(', ')}`)
+  const needsToken = addsHosts && (options.joinToken || (host.isSecure && cluster))
+  const token = needsToken ? await requireManagementToken(host) : undefined
+  say(`connected over SSH to ${others.map(({ name, address }) => `${name} (${address})`).join(', ')}`)
+  return { others, token }
 }
 
-async function check(run: Joining, machine: Machine): Promise<OtherHost> {
+async function check(request: JoinRequest, machine: Machine): Promise<OtherHost> {
   const other = await examine(machine)
-  const { publicIp } = run.host
-  await checkRequirementsOn(machine, getsNetwork(run, other))
+  const { publicIp } = request.host
+  await checkRequirementsOn(machine, getsNetwork(request, other))
   if (!other.hasDocker)
     fail(
       'the docker command is not installed; on Debian, run: apt-get install -y docker.io docker-compose (add docker-cli on Debian 13 or later). On Alpine, run: apk add docker docker-cli-compose',
@@ -80,7 +80,12 @@ async function check(run: Joining, machine: Machine): Promise<OtherHost> {
   return { ...other, address: withoutBrackets(address) }
 }
 
-function compare({ host, joinIp, tunnel }: Joining, cluster: string, other: OtherHost, earlier: OtherHost[]): void {
+function compare(
+  { host, joinIp, tunnel }: JoinRequest & HostDescription,
+  cluster: string,
+  other: OtherHost,
+  earlier: OtherHost[],
+): void {
   if (other.cluster && !cluster && joinIp)
     fail(
       'the host already belongs to a cluster, which might not be the cluster that this host is about to join. Run this script without that host first',
@@ -117,13 +122,13 @@ async function sendImages({ machine, name }: ExaminedHost): Promise<void> {
   machine.check('load the images', await patiently('copying the images', copy))
 }
 
-export async function testPortsOfAllHosts(run: Joining): Promise<void> {
-  const { host, others } = run
+export async function testPortsOfAllHosts(plan: JoinPlan): Promise<void> {
+  const { host, others } = plan
   await inParallel(
     others.filter((other) => !other.isAgentRunning),
     sendImages,
   )
-  const isAgentRunning = isRunning(run.agent)
+  const isAgentRunning = isRunning(host.agent)
   const own = {
     machine: here,
     name: host.name,
@@ -131,36 +136,42 @@ export async function testPortsOfAllHosts(run: Joining): Promise<void> {
     settings: host.file.values,
     isAgentRunning,
     hasTunnel: hasTunnel(),
-    ...savedState(run.agent),
+    ...savedState(host.agent),
   }
   // An unsecured agent does not accept join tokens yet.
-  const admits = run.isSecured && (host.isSecure || !isAgentRunning)
+  const admits = isSecured(plan) && (host.isSecure || !isAgentRunning)
   const hosts = [own, ...others].map((each) => ({
     ...each,
-    getsNetwork: getsNetwork(run, each),
+    getsNetwork: getsNetwork(plan, each),
     admits: admits && each === own,
   }))
   if (await testPorts(hosts)) say('the ports between the hosts are open')
 }
 
-export async function setUpOtherHost(run: Joining, other: OtherHost, entry: EntrySettings | undefined): Promise<void> {
-  const { host, options, isSecured } = run
+export async function setUpOtherHost(
+  plan: JoinPlan,
+  other: OtherHost,
+  entry: EntrySettings | undefined,
+  managementToken: ManagementToken | undefined,
+): Promise<void> {
+  const { host, options } = plan
+  const isSecure = isSecured(plan)
   const { name } = other
   const token =
-    other.cluster || !isSecured
+    other.cluster || !isSecure
       ? ''
-      : (createJoinToken(run) ??
+      : (createJoinToken(host, managementToken) ??
         failWithoutToken(
-          run,
+          host,
           `could not create a join token for ${name} (see above); set CONSUL_HTTP_TOKEN to the management token, then run this script again`,
         ))
   await sendImages(other)
   await copyFiles({ machine: here, folder: host.root }, other)
   const shared = entry && (await sendEntrySettings(other, entry))
-  const script = command`env JOIN_OVER_SSH=yes ${shared?.variables ?? []} bash ${other.folder}/scripts/join.sh ${when(isSecured, '--secure')}
-    ${when(!other.cluster, host.publicIp, when(isSecured, '-'))} ${when(getsNetwork(run, other), '--network', when(!isSecured, '--insecure'))}
+  const script = command`env JOIN_OVER_SSH=yes ${shared?.variables ?? []} bash ${other.folder}/scripts/join.sh ${when(isSecure, '--secure')}
+    ${when(!other.cluster, host.publicIp, when(isSecure, '-'))} ${when(getsNetwork(plan, other), '--network', when(!isSecure, '--insecure'))}
     ${when(options.network === false, '--no-network')} ${shared?.options ?? []} ${when(options.dockerDns, '--docker-dns')} ${when(options.insecure, '--insecure')}
-    ${when(options.othersVote !== undefined, options.othersVote ? '--vote' : '--no-vote')} ${when(options.projects !== undefined, '--projects', run.projects)}`
+    ${when(options.othersVote !== undefined, options.othersVote ? '--vote' : '--no-vote')} ${when(options.projects !== undefined, '--projects', plan.projects)}`
   const onLine = (line: string): void => {
     // This host has printed the same settings.
     if (!/^join: (the DNS address for|containers .* can reach each other|wrote compose\/)/.test(line))

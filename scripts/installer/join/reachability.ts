@@ -11,25 +11,25 @@ import { command, docker, showErrors } from '../lib/command.ts'
 import { fail } from '../lib/errors.ts'
 import { linesOf, wordsOf } from '../lib/text.ts'
 import { filesPort } from './hand-out.ts'
-import type { Joining } from './state.ts'
+import { isSecured, type JoinPlan } from './plan.ts'
 
 export const natRemedies =
   'To connect hosts through NAT, run scripts/join.sh --tunnel on the members, then add --tunnel to the join command on this host (docs/guides/nat.md). Alternatively, run the cluster over a VPN such as Tailscale (docs/guides/vpn.md)'
 
-export const seemsBehindNat = ({ host, members: [member = ''] }: Joining): boolean =>
+export const seemsBehindNat = ({ host, members: [member = ''] }: JoinPlan): boolean =>
   !isInternetAddress(host.publicIp) && isInternetAddress(member)
 
 /**
  * Only a member that serves the installation files reports a client's address. The members may have another route to a private
  * address, so the join itself tests an address that the user has chosen.
  */
-export async function refuseBehindNat(run: Joining): Promise<void> {
+export async function refuseBehindNat(plan: JoinPlan): Promise<void> {
   const {
     host,
     options,
     members: [member = ''],
-  } = run
-  if (options.publicIp || host.setting('PUBLIC_IP') || run.hasData || !seemsBehindNat(run)) return
+  } = plan
+  if (options.publicIp || host.setting('PUBLIC_IP') || plan.hasData || !seemsBehindNat(plan)) return
   const url = `http://${urlHost(member)}`
   const [seen = '', leader = ''] = wordsOf(
     (await probe('registry', 'host', 'translated-address', `${url}:${filesPort(host)}`, `${url}:8500`)).text,
@@ -42,11 +42,12 @@ export async function refuseBehindNat(run: Joining): Promise<void> {
 }
 
 /** A closed port is no failure, because hosts may start in any order. */
-export async function sayClosedMemberPorts({ agent, joinIp, members, isSecured }: Joining): Promise<void> {
+export async function sayClosedMemberPorts(plan: JoinPlan): Promise<void> {
+  const { host, joinIp, members } = plan
   // A member with one unusual port has others, too.
-  if (agent || /(\]|\.\d+):/.test(joinIp)) return
+  if (host.agent || /(\]|\.\d+):/.test(joinIp)) return
   const targets = members.flatMap((member) =>
-    [8300, 8301, ...(isSecured ? [8501] : [])].map((port) => `${member}/${port}/tcp`),
+    [8300, 8301, ...(isSecured(plan) ? [8501] : [])].map((port) => `${member}/${port}/tcp`),
   )
   const { text } = await probe('registry', 'host', 'closed-ports', ...targets)
   if (!text) return
@@ -61,20 +62,20 @@ export async function sayClosedMemberPorts({ agent, joinIp, members, isSecured }
 }
 
 /** A running cluster has not contacted this host. */
-export async function failUnreached(run: Joining, seconds: number): Promise<never> {
-  const { name, publicIp } = run.host
-  const fact = `the cluster at ${run.joinIp} is running, but has not connected to ${name} at ${publicIp} within ${seconds} s`
-  const isBehindNat = !run.tunnel && seemsBehindNat(run)
+export async function failUnreached(plan: JoinPlan, seconds: number): Promise<never> {
+  const { name, publicIp } = plan.host
+  const fact = `the cluster at ${plan.joinIp} is running, but has not connected to ${name} at ${publicIp} within ${seconds} s`
+  const isBehindNat = !plan.tunnel && seemsBehindNat(plan)
   const outcome =
-    (isBehindNat && !run.hasData && (await undoInstallation(run))) ||
+    (isBehindNat && !plan.hasData && (await undoInstallation(plan))) ||
     'The agent keeps waiting; to remove it, run scripts/leave.sh'
-  if (run.tunnel)
+  if (plan.tunnel)
     fail(
       `${fact}. ${outcome}. Check the log of the network container on this host, and run "registry network" and "registry status" on a member`,
     )
   if (isBehindNat)
     fail(
-      `${fact}. This host is probably behind NAT, because ${publicIp} is a private address and ${run.members[0]} is a public address. ${outcome}.\n${natRemedies}`,
+      `${fact}. This host is probably behind NAT, because ${publicIp} is a private address and ${plan.members[0]} is a public address. ${outcome}.\n${natRemedies}`,
     )
   fail(`${fact}. ${outcome}. Check the following:
   - Firewalls allow the members to reach ${publicIp} on ports 8300 (TCP) and 8301 (TCP and UDP).
@@ -84,7 +85,8 @@ export async function failUnreached(run: Joining, seconds: number): Promise<neve
 }
 
 /** The agent has received nothing from the cluster, so its volumes hold only what this run has created. @returns the outcome, or nothing after a failure */
-async function undoInstallation({ host, agent, options, formerSettings }: Joining): Promise<string> {
+async function undoInstallation({ host, options, formerSettings }: JoinPlan): Promise<string> {
+  const { agent } = host
   // The agent exits after it has left, and would join again if Docker restarted it.
   docker`update --restart=no ${agent}`.run(showErrors)
   // A secured agent without the log cannot check the token of this request.
@@ -106,20 +108,21 @@ async function undoInstallation({ host, agent, options, formerSettings }: Joinin
 }
 
 /** The flags and the MTU of the interface that has the host's address. */
-function linkOf({ host, candidates }: Joining): string {
+function linkOf({ host, candidates }: JoinPlan): string {
   const device = candidates.find(({ address }) => address === host.publicIp)?.device
   return device ? command`ip -o link show dev ${device}`.text() : ''
 }
 
 /** WireGuard, Tailscale and OpenVPN have a point-to-point interface with a private address. */
-const isInVpn = (run: Joining): boolean => !isInternetAddress(run.host.publicIp) && linkOf(run).includes('POINTOPOINT')
+const isInVpn = (plan: JoinPlan): boolean =>
+  !isInternetAddress(plan.host.publicIp) && linkOf(plan).includes('POINTOPOINT')
 
 /** A host that is in the private network keeps its MTU, because a change would affect its running containers. */
-export function fitMtu(run: Joining): void {
-  const { host } = run
-  const mtu = Number(/ mtu (\d+) /.exec(linkOf(run))?.[1] ?? 0)
+export function fitMtu(plan: JoinPlan): void {
+  const { host } = plan
+  const mtu = Number(/ mtu (\d+) /.exec(linkOf(plan))?.[1] ?? 0)
   const wireGuardOverhead = 80
-  if (mtu === 0 || mtu >= 1500 || !host.hasNetwork || run.tunnel || host.setting('NETWORK_MTU') || hasDockerNetwork())
+  if (mtu === 0 || mtu >= 1500 || !host.hasNetwork || plan.tunnel || host.setting('NETWORK_MTU') || hasDockerNetwork())
     return
   host.write({ NETWORK_MTU: `${mtu - wireGuardOverhead}` })
   say(
@@ -128,20 +131,20 @@ export function fitMtu(run: Joining): void {
 }
 
 /** @param state `open` is secured, but allows requests without a token */
-export function warnAboutExposure(run: Joining, state: 'unsecured' | 'open' | 'secured'): void {
+export function warnAboutExposure(plan: JoinPlan, state: 'unsecured' | 'open' | 'secured'): void {
   const {
     host,
     host: { publicIp },
-  } = run
+  } = plan
   const bind = withoutBrackets(host.setting('HTTP_BIND'))
   const http = (
-    ['', '0.0.0.0', '::'].includes(bind) ? [publicIp, ...run.candidates.map(({ address }) => address)] : [bind]
+    ['', '0.0.0.0', '::'].includes(bind) ? [publicIp, ...plan.candidates.map(({ address }) => address)] : [bind]
   ).find(isInternetAddress)
   const [address, ports] =
     state === 'unsecured' && isInternetAddress(publicIp)
       ? [publicIp, `ports 8300 to 8302${http === publicIp ? ' and 8500' : ''}`]
       : [http, 'port 8500']
-  if (run.tunnel || !address || (state === 'secured' && !isInVpn(run))) return
+  if (plan.tunnel || !address || (state === 'secured' && !isInVpn(plan))) return
   const firewall = host.usesHostNetwork
     ? "The agent uses the host's network, so a firewall on this host, such as ufw, can block its ports"
     : "Docker's published ports bypass ufw, so only your provider's firewall or the DOCKER-USER chain can block them"

@@ -1,31 +1,44 @@
 /** The last lines of join.sh: the state of the cluster, and what to do next. */
 import { probe, registryCommand } from '../host/agent.ts'
 import { commandFor } from '../host/host-commands.ts'
-import { print, printError, say } from '../host/terminal.ts'
+import { isForPlugin, print, printError, say } from '../host/terminal.ts'
 import { familyOf, urlHost } from '../lib/addresses.ts'
 import { linesOf, wordsOf } from '../lib/text.ts'
 import { sayFirewallRules } from './firewall-advice.ts'
 import { handOut, handsOutUnasked, isHandingOut, sayNextHost } from './hand-out.ts'
-import { sayTokenUse } from './management-token.ts'
+import { type ManagementToken, sayTokenUse } from './management-token.ts'
+import type { ClusterView } from './membership.ts'
+import type { JoinPlan } from './plan.ts'
 import { natRemedies, seemsBehindNat, warnAboutExposure } from './reachability.ts'
-import type { Joining } from './state.ts'
 import { awaitVotes, sayVotes, withAgentToken } from './votes.ts'
 
-export async function report(run: Joining, isAgentNew: boolean): Promise<void> {
-  const { host } = run
-  const votes = await awaitVotes(run)
-  sayMembership(run)
-  sayVotes(run, votes)
-  if ((await isHandingOut(host)) || (!run.joinIp && run.others.length === 0 && isAgentNew && handsOutUnasked(host)))
+/** What the phases have found out. */
+export interface JoinResult {
+  /** The plan after the changes of the phases. */
+  readonly plan: JoinPlan
+  readonly cluster: ClusterView
+  /** Undefined unless this run has created the token, or has required the token from the user. */
+  readonly token: ManagementToken | undefined
+  /** A firewall keeps the containers from reaching the agent. */
+  readonly isFirewalled: boolean
+}
+
+export async function report(result: JoinResult, isAgentNew: boolean): Promise<void> {
+  const { plan, cluster, token, isFirewalled } = result
+  const { host } = plan
+  const votes = await awaitVotes(plan, cluster.hasLeader)
+  sayMembership(plan, cluster)
+  sayVotes(plan, votes)
+  if ((await isHandingOut(host)) || (!plan.joinIp && plan.others.length === 0 && isAgentNew && handsOutUnasked(host)))
     await handOut(host).catch(({ message }: Error) => {
       printError(`scripts/join.sh: ${message}`)
       say('other hosts cannot download the installation files from this host; see the error above')
     })
-  if (run.others.length === 0) await sayNextHost(run)
-  sayCommands(run)
-  await testDns(run)
-  saySecurity(run)
-  if (run.isFirewalled) {
+  if (plan.others.length === 0) await sayNextHost(host, token, plan.projects)
+  sayCommands(plan, cluster)
+  await testDns(result)
+  saySecurity(plan)
+  if (isFirewalled) {
     say(
       `a firewall blocks the containers on this host from reaching ${host.dnsBind}:53, so they cannot resolve names through the agent, and health checks of published ports might fail`,
     )
@@ -33,40 +46,43 @@ export async function report(run: Joining, isAgentNew: boolean): Promise<void> {
     if (host.hasNetwork)
       say('then run this script again, which checks whether containers in the private network resolve names')
   }
-  if (host.isSecure) sayTokenUse(run)
+  if (host.isSecure) sayTokenUse(host, token)
 }
 
 /** The machine on which the user types reports the votes and the next steps. */
-export async function reportOverSsh(run: Joining): Promise<void> {
-  await testDns(run)
-  if (!run.isFirewalled) return
+export async function reportOverSsh(result: JoinResult): Promise<void> {
+  const { plan, isFirewalled } = result
+  await testDns(result)
+  if (!isFirewalled) return
   say(
-    `${run.isForPlugin ? 'warning: ' : ''}a firewall blocks the containers on this host from reaching ${run.host.dnsBind}:53, so they cannot resolve names`,
+    `${isForPlugin ? 'warning: ' : ''}a firewall blocks the containers on this host from reaching ${plan.host.dnsBind}:53, so they cannot resolve names`,
   )
-  sayFirewallRules(run.host)
+  sayFirewallRules(plan.host)
 }
 
-function sayMembership(run: Joining): void {
-  const { name, publicIp } = run.host
-  say(run.hasLeader ? `${name} is a member of the cluster:` : `${name} is ready, but the cluster has no leader yet:`)
-  print(run.memberTable.replaceAll(/^/gm, '  '))
-  if (run.hasLeader) return
-  if (run.joinIp)
+function sayMembership(plan: JoinPlan, cluster: ClusterView): void {
+  const { name, publicIp } = plan.host
+  say(
+    cluster.hasLeader ? `${name} is a member of the cluster:` : `${name} is ready, but the cluster has no leader yet:`,
+  )
+  print(cluster.memberTable.replaceAll(/^/gm, '  '))
+  if (cluster.hasLeader) return
+  if (plan.joinIp)
     say(
-      `servers so far: ${run.serverCount}. A new cluster starts when it has as many servers as its first host expects (SERVERS in that host's compose/.env)`,
+      `servers so far: ${cluster.servers}. A new cluster starts when it has as many servers as its first host expects (SERVERS in that host's compose/.env)`,
     )
   else
     say(
-      `${run.serverCount} of ${run.expectedServers} servers have joined; the cluster will start when all of them have joined`,
+      `${cluster.servers} of ${cluster.expectedServers} servers have joined; the cluster will start when all of them have joined`,
     )
   say('until then, service names do not resolve and writes fail')
-  if (!run.tunnel && seemsBehindNat(run))
+  if (!plan.tunnel && seemsBehindNat(plan))
     say(
-      `warning: ${publicIp} is a private address and ${run.members[0]} is a public address. If this host is behind NAT, the cluster will not be able to connect to it. ${natRemedies}`,
+      `warning: ${publicIp} is a private address and ${plan.members[0]} is a public address. If this host is behind NAT, the cluster will not be able to connect to it. ${natRemedies}`,
     )
 }
 
-function sayCommands({ host, hasLeader, profiles }: Joining): void {
+function sayCommands({ host, profiles }: JoinPlan, { hasLeader }: ClusterView): void {
   const page = urlHost(host.setting('HTTP_BIND').replace(/^(0\.0\.0\.0)?$/, host.publicIp))
   say(`commands to try on this host${hasLeader ? '' : ', after the cluster has started'}:`)
   print(`  dig @${host.dnsBind} consul.service.consul`)
@@ -82,12 +98,9 @@ function sayCommands({ host, hasLeader, profiles }: Joining): void {
     )
 }
 
-async function testDns({
-  host: { name, dnsBind, publicIp },
-  memberTable,
-  hasLeader,
-  isFirewalled,
-}: Joining): Promise<void> {
+async function testDns({ plan, cluster, isFirewalled }: JoinResult): Promise<void> {
+  const { name, dnsBind, publicIp } = plan.host
+  const { memberTable, hasLeader } = cluster
   const [other] =
     linesOf(memberTable)
       .map(wordsOf)
@@ -108,16 +121,16 @@ async function testDns({
     )
 }
 
-function saySecurity(run: Joining): void {
-  if (!run.host.isSecure) {
+function saySecurity(plan: JoinPlan): void {
+  if (!plan.host.isSecure) {
     say(
-      `warning: this cluster is unsecured, so anyone who can reach ${run.host.publicIp} can read and change all of its data. Run scripts/join.sh --secure to secure it without downtime`,
+      `warning: this cluster is unsecured, so anyone who can reach ${plan.host.publicIp} can read and change all of its data. Run scripts/join.sh --secure to secure it without downtime`,
     )
-    warnAboutExposure(run, 'unsecured')
-  } else if (registryCommand(run.agent, 'status', '-format=json').text().includes('"still-open"')) {
+    warnAboutExposure(plan, 'unsecured')
+  } else if (registryCommand(plan.host.agent, 'status', '-format=json').text().includes('"still-open"')) {
     say(
       'warning: requests without an ACL token are still allowed. To reject them, run "registry secure -require-tokens" with the management token',
     )
-    warnAboutExposure(run, 'open')
-  } else warnAboutExposure(run, 'secured')
+    warnAboutExposure(plan, 'open')
+  } else warnAboutExposure(plan, 'secured')
 }

@@ -9,75 +9,85 @@ import { isatty } from 'node:tty'
 import { probe } from '../host/agent.ts'
 import { hostNetworkOptions, inspect, showLog } from '../host/engine.ts'
 import type { Installation } from '../host/installation.ts'
-import { ask, canAsk, print, printError, say, sayDetail } from '../host/terminal.ts'
+import { ask, canAsk, isForPlugin, print, printError, say, sayDetail } from '../host/terminal.ts'
 import { type Command, command, docker, showErrors, when } from '../lib/command.ts'
 import { fail } from '../lib/errors.ts'
 import { readLine, readSecretFile } from '../lib/prompt.ts'
 import { wordsOf } from '../lib/text.ts'
 import { inParallel, within } from '../lib/waiting.ts'
 import { startContainers } from './containers.ts'
-import { savingToken, secureRunningCluster } from './management-token.ts'
-import type { Joining } from './state.ts'
+import { type ManagementToken, savingToken, secureRunningCluster } from './management-token.ts'
+import { confirm, isSecured, type JoinPlan } from './plan.ts'
 
 /** Runs a program with the agent's data directory, also while the agent is stopped. */
 export const inData = (
-  { agent }: Joining,
+  { agent }: Installation,
   { words: [program = '', ...args] }: Command,
   network: 'none' | 'host' = 'none',
 ): Command =>
   docker`run --rm -i ${network === 'host' ? hostNetworkOptions() : '--network=none'} --volumes-from ${agent} --entrypoint ${program} rollcall/registry ${args}`
 
 /** `protected`, `open` or `new`. */
-export const dataState = (run: Joining): string =>
+export const dataState = (host: Installation): string =>
   inData(
-    run,
+    host,
     command`sh -c 'cd /data; if [ -e security/identity.json ]; then echo protected; elif grep -qs "$0" node.json; then echo open; else echo new; fi' '"cluster": "[^"]'`,
   ).run(showErrors).text
 
-/** Also asks with --yes, which must not result in an unsecured cluster. */
-export function offerSecurity({ options }: Joining): void {
-  if (!canAsk()) return
+/** Also asks with --yes, which must not result in an unsecured cluster. @returns whether the user wants a secured cluster */
+export function offerSecurity(): boolean {
+  if (!canAsk()) return false
   say(
     'this host will create a new cluster. If the cluster is unsecured, anyone who can reach a host can read and change all of its data.',
   )
   say(
     'If it is secured, new hosts and API requests need tokens, but DNS queries do not. To skip this prompt, pass --secure or --insecure',
   )
-  options.secure = ask('secure the cluster?') === 'yes'
+  return ask('secure the cluster?') === 'yes'
 }
 
+/** `unattended`: nobody has answered the prompt in time. */
+export type SecurityConsent = 'not-needed' | 'yes' | 'unattended'
+
 /** Says what --secure changes on a host of an unsecured cluster, and asks. */
-export function confirmSecurity(run: Joining): void {
-  if (!run.isSecured || run.host.isSecure || run.options.joinToken || run.tunnel || !run.agent) return
-  const state = dataState(run)
+export function confirmSecurity(plan: JoinPlan): SecurityConsent {
+  if (!isSecured(plan) || plan.host.isSecure || plan.options.joinToken || plan.tunnel || !plan.host.agent)
+    return 'not-needed'
+  const state = dataState(plan.host)
   if (state === 'protected')
     say(
       "the cluster is already secured. Rollcall's other containers on this host will be recreated with ACL tokens; your own containers keep running",
     )
-  if (state !== 'open') return
+  if (state !== 'open') return 'not-needed'
   say('--secure will make these changes, without downtime:')
   say('  all hosts get certificates and encrypt the traffic between their agents; new hosts need a join token')
   say('  the management token is created and shown only once')
   say("  Rollcall's other containers on this host are recreated with ACL tokens; your own containers keep running")
   say('  requests without a token are still allowed until you run "registry secure -require-tokens"')
   say('  you cannot undo this: a secured cluster cannot become unsecured again')
-  if (!run.agrees('continue?', 30)) fail('cancelled; the cluster remains unsecured')
-  run.options.isConfirmed = true
+  const answer = confirm(plan, 'continue?', 30)
+  return answer === 'no' ? fail('cancelled; the cluster remains unsecured') : answer
 }
 
-export async function startSecuredAgent(run: Joining): Promise<void> {
-  const { host, options } = run
-  if (!run.agent && (await host.up('--no-start', 'registry')) !== undefined)
+/** @returns the management token, if this phase has created the token */
+export async function startSecuredAgent(
+  plan: JoinPlan,
+  consent: SecurityConsent,
+): Promise<ManagementToken | undefined> {
+  const { host, options } = plan
+  if (!host.agent && (await host.up('--no-start', 'registry')) !== undefined)
     fail('could not create the agent container; see the error above')
-  const state = dataState(run)
+  const state = dataState(plan.host)
+  let token: ManagementToken | undefined
   if (state === 'new') {
-    if (!options.secure && !run.joinIp)
+    if (!options.secure && !plan.joinIp)
       fail(
         `according to compose/.env this host belongs to a secured cluster, but its data is missing. To rejoin, create a token on a member with "registry secure join-token", then run scripts/join.sh --secure ADDRESS TOKEN with that member's address. To create a new cluster instead, run scripts/join.sh --secure`,
       )
     // The agent may be waiting for a cluster that does not accept it.
-    docker`stop ${run.agent}`.must()
-    await (run.joinIp ? presentJoinToken : createCluster)(run)
+    docker`stop ${host.agent}`.must()
+    if (plan.joinIp) await presentJoinToken(plan)
+    else token = await createCluster(host)
     useCredentials(host)
   } else if (state !== 'open' && state !== 'protected') fail(`cannot read the agent's data directory: ${state}`)
   else if (options.joinToken) {
@@ -86,46 +96,46 @@ export async function startSecuredAgent(run: Joining): Promise<void> {
         "this host already belongs to an unsecured cluster. To secure that cluster, run scripts/join.sh --secure without an address. To join another cluster, delete the agent's data volume first",
       )
     // With a new token, a host returns after its certificate has expired.
-    if (inspect(run.agent, '{{.State.Running}}') === 'false') await presentJoinToken(run)
+    if (inspect(host.agent, '{{.State.Running}}') === 'false') await presentJoinToken(plan)
     else say('this host already belongs to a secured cluster, so the join token was not used')
   }
   await startContainers(host, 'registry')
-  if (state === 'open') await secureRunningCluster(run)
-  await giveTokens(run)
+  if (state === 'open') token = await secureRunningCluster(host, consent === 'unattended')
+  await giveTokens(host)
   useCredentials(host)
+  return token
 }
 
-async function createCluster(run: Joining): Promise<void> {
+async function createCluster(host: Installation): Promise<ManagementToken> {
   const { ok, text, all } = await inData(
-    run,
-    command`${when(run.isForPlugin, savingToken)} registry secure init -data-dir=/data -node=${run.host.name}`,
+    host,
+    command`${when(isForPlugin, savingToken)} registry secure init -data-dir=/data -node=${host.name}`,
   ).start()
   if (!ok) fail(all)
-  run.managementToken = wordsOf(text).at(-1) ?? ''
-  run.isTokenNew = true
-  if (!run.isForPlugin) print(`\n${all}\n`)
+  if (!isForPlugin) print(`\n${all}\n`)
+  return { secret: wordsOf(text).at(-1) ?? '', isNew: true }
 }
 
-async function presentJoinToken(run: Joining): Promise<void> {
+async function presentJoinToken(plan: JoinPlan): Promise<void> {
   const {
     host,
     members: [member = ''],
-  } = run
-  if (!run.options.joinToken)
+  } = plan
+  if (!plan.options.joinToken)
     fail(
       `joining a secured cluster requires a join token; to create a token, run "registry secure join-token" on ${member} with the management token`,
     )
   const { ok, all } = await inData(
-    run,
+    host,
     command`registry secure join -data-dir=/data -node=${host.name} ${member} -`,
     'host',
-  ).start({ input: `${readJoinToken(run)}\n` })
+  ).start({ input: `${readJoinToken(plan)}\n` })
   if (ok) return sayDetail(`${member} accepted the join token for ${host.name}`)
   const { text: closed } = await probe('registry', 'host', 'closed-ports', `${member}/8501/tcp`)
   fail(all + (closed && '\nIf that cluster runs in the tunnel, add --tunnel to this command'))
 }
 
-export function readJoinToken({ host, options: { joinToken } }: Joining): string {
+export function readJoinToken({ host, options: { joinToken } }: JoinPlan): string {
   if (joinToken.startsWith('@')) {
     const paths = [resolve(host.root, 'compose', joinToken.slice(1)), joinToken.slice(1)]
     return readSecretFile(paths.find(existsSync) ?? '') || fail(`cannot read the join token from ${joinToken}`)
@@ -138,7 +148,8 @@ export function readJoinToken({ host, options: { joinToken } }: Joining): string
   return readLine('').line
 }
 
-async function giveTokens({ host, agent }: Joining): Promise<void> {
+async function giveTokens(host: Installation): Promise<void> {
+  const { agent } = host
   const inAgent = (program: Command): Command => docker`exec -u 10001 ${agent} ${program}`
   const timeout = 90
   // The command ends early if the container exits, which Docker then starts again.

@@ -3,58 +3,70 @@ import { readdirSync, statSync } from 'node:fs'
 import { daemonFile } from '../host/daemon-file.ts'
 import { remapsUsers } from '../host/engine.ts'
 import { textOf } from '../host/files.ts'
-import { say, sayDetail } from '../host/terminal.ts'
+import type { Installation } from '../host/installation.ts'
+import { isForPlugin, say, sayDetail } from '../host/terminal.ts'
 import { familyOf, isNodeName, urlHost } from '../lib/addresses.ts'
 import { command, docker } from '../lib/command.ts'
 import { parseProfiles } from '../lib/env-file.ts'
 import { fail } from '../lib/errors.ts'
 import { chooseAddresses, chooseDnsAddress, useIpv6 } from './addresses.ts'
-import type { Joining } from './state.ts'
+import type { Addresses, HostDescription, JoinPlan, JoinRequest } from './plan.ts'
 import { chooseTunnelAddresses, chooseTunnelRole } from './tunnel-settings.ts'
 
-export async function describeHost(run: Joining): Promise<void> {
-  const { host, options } = run
+/** Also sets the name, the addresses, the project and the Compose files of the installation. */
+export async function describeHost(request: JoinRequest): Promise<HostDescription> {
+  const { host, options } = request
   host.name = options.name || host.name || command`hostname -s`.text() || command`hostname`.text()
   if (!isNodeName(host.name))
     fail(
       `"${host.name}" is not a valid node name; use --name to choose a name that contains only letters, digits and dashes`,
     )
-  run.tunnel = await chooseTunnelRole(run)
-  if (run.tunnel) chooseTunnelAddresses(run)
-  else {
-    sayDetail(chooseAddresses(run, options.publicIp))
-    chooseDnsAddress(host)
-  }
+  const addresses = await chooseAllAddresses(request)
   sayDetail(`the DNS address for containers is ${host.dnsBind}`)
+  const socket = findSocket(host)
+  const profiles = chooseProfiles(request)
+  const servers = options.servers || host.setting('SERVERS')
+  if (!/^([1-9]\d{0,3})?$/.test(servers))
+    fail(`SERVERS in compose/.env: expected a number of at least 1, received "${servers}"`)
+  const projectsWithData = host.projectsWithData()
+  chooseProject(host, projectsWithData)
+  chooseAgentNetwork(host, profiles)
+  return { ...addresses, socket, profiles, servers, hasData: projectsWithData.length > 0 }
+}
 
+async function chooseAllAddresses(request: JoinRequest): Promise<Pick<HostDescription, keyof Addresses | 'tunnel'>> {
+  const { host, options } = request
+  const { role, joinIp } = await chooseTunnelRole(request)
+  if (role) return chooseTunnelAddresses(request, role)
+  const { explanation, ...addresses } = chooseAddresses(host, { joinIp, publicIp: options.publicIp })
+  sayDetail(explanation)
+  chooseDnsAddress(host)
+  return { ...addresses, tunnel: undefined }
+}
+
+function findSocket(host: Installation): string {
   // With /dev/null, only the socket proxy has the socket (see .env.example).
-  const socket =
+  const saved =
     host.setting('DOCKER_SOCKET') === '/dev/null' ? host.setting('PROXIED_SOCKET') : host.setting('DOCKER_SOCKET')
-  run.socket = socket || /^unix:\/\/(.*)/.exec(process.env.DOCKER_HOST ?? '')?.[1] || '/var/run/docker.sock'
-  if (!statSync(run.socket, { throwIfNoEntry: false })?.isSocket())
+  const socket = saved || /^unix:\/\/(.*)/.exec(process.env.DOCKER_HOST ?? '')?.[1] || '/var/run/docker.sock'
+  if (!statSync(socket, { throwIfNoEntry: false })?.isSocket())
     fail(
-      `the registrator needs the Docker socket, but there is no socket at ${run.socket}; set DOCKER_SOCKET=PATH in compose/.env`,
+      `the registrator needs the Docker socket, but there is no socket at ${socket}; set DOCKER_SOCKET=PATH in compose/.env`,
     )
-  run.profiles = parseProfiles(host.setting('COMPOSE_PROFILES'))
-  if (options.demos.length > 0)
-    run.profiles = [
-      ...new Set([...run.profiles.filter((name) => !/^(app|client)$/.test(name)), ...options.demos]),
-    ].sort()
-  run.servers = options.servers || host.setting('SERVERS')
-  if (!/^([1-9]\d{0,3})?$/.test(run.servers))
-    fail(`SERVERS in compose/.env: expected a number of at least 1, received "${run.servers}"`)
-  chooseProject(run)
-  chooseAgentNetwork(run)
+  return socket
+}
+
+function chooseProfiles({ host, options: { demos } }: JoinRequest): string[] {
+  const saved = parseProfiles(host.setting('COMPOSE_PROFILES'))
+  if (demos.length === 0) return saved
+  return [...new Set([...saved.filter((name) => !/^(app|client)$/.test(name)), ...demos])].sort()
 }
 
 /** A host that has Rollcall's data keeps the Compose project of that data. */
-function chooseProject(run: Joining): void {
-  const { host } = run
-  const projects = host.projectsWithData()
-  run.hasData = projects.length > 0
-  if (projects.includes(host.project)) return
-  host.project = projects[0] || host.setting('COMPOSE_PROJECT_NAME') || 'rollcall'
-  if (run.hasData)
+function chooseProject(host: Installation, projectsWithData: string[]): void {
+  if (projectsWithData.includes(host.project)) return
+  host.project = projectsWithData[0] || host.setting('COMPOSE_PROJECT_NAME') || 'rollcall'
+  if (projectsWithData.length > 0)
     say(`keeping the Compose project name "${host.project}", because this host's agent and data belong to that project`)
 }
 
@@ -67,9 +79,8 @@ export function lacksUserlandProxy(): boolean {
   return isOff && (Number.parseInt(docker`version --format {{.Server.Version}}`.text(), 10) || 0) < 29
 }
 
-function chooseAgentNetwork(run: Joining): void {
-  const { host } = run
-  if (familyOf(host.publicIp) === 6) useIpv6(run)
+function chooseAgentNetwork(host: Installation, profiles: readonly string[]): void {
+  if (familyOf(host.publicIp) === 6) useIpv6(host, profiles)
   if (!host.composeFile && lacksUserlandProxy()) {
     if (host.hasSettings)
       say(
@@ -94,7 +105,7 @@ const settingsOf = ({
   socket,
   profiles,
   projects,
-}: Joining): [key: string, value: string][] =>
+}: JoinPlan): [key: string, value: string][] =>
   Object.entries({
     NODE_NAME: host.name,
     PUBLIC_IP: urlHost(host.publicIp),
@@ -112,21 +123,21 @@ const settingsOf = ({
     NETWORK_PROJECTS: projects,
   })
 
-export const describeSettings = (run: Joining): string =>
-  settingsOf(run)
+export const describeSettings = (plan: JoinPlan): string =>
+  settingsOf(plan)
     .map(([key, value]) => value && `${key}=${value} `)
     .join('')
 
-export function writeSettings(run: Joining): void {
-  const { host } = run
+export function writeSettings(plan: JoinPlan): void {
+  const { host } = plan
   // A new file gets an empty JOIN_IP, because users look for that line.
-  const changes = settingsOf(run).filter(
+  const changes = settingsOf(plan).filter(
     ([key, value]) =>
       host.setting(key) !== value || host.file.ambiguous.has(key) || (key === 'JOIN_IP' && !host.hasSettings),
   )
   // Existing hosts keep the tags of their services (decision 30).
-  if (!host.hasSettings || (run.isForPlugin && !run.hasData && host.file.values.REGISTRATOR_LABELS === undefined))
+  if (!host.hasSettings || (isForPlugin && !plan.hasData && host.file.values.REGISTRATOR_LABELS === undefined))
     changes.push(['REGISTRATOR_LABELS', 'traefik,prometheus'])
   if (changes.length > 0) host.write(Object.fromEntries(changes))
-  sayDetail(changes.length > 0 ? `wrote compose/.env: ${describeSettings(run)}` : 'compose/.env is unchanged')
+  sayDetail(changes.length > 0 ? `wrote compose/.env: ${describeSettings(plan)}` : 'compose/.env is unchanged')
 }

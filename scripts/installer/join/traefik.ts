@@ -24,10 +24,8 @@ import { lastLine, wordsOf } from '../lib/text.ts'
 import { pause, stopwatch } from '../lib/waiting.ts'
 import { awaitHook, holdProviderAddress, saveEntryFiles, startCompanion, startFloatingAddress } from './entry-point.ts'
 import { type EntryPlan, hasOwnRoutes } from './entry-settings.ts'
-import type { Joining } from './state.ts'
 
-export async function startTraefik(run: Joining, entry: EntryPlan): Promise<void> {
-  const { host } = run
+export async function startTraefik(host: Installation, entry: EntryPlan): Promise<void> {
   saveEntryFiles(host, entry)
   host.update({
     TRAEFIK: 'yes',
@@ -63,7 +61,7 @@ export async function startTraefik(run: Joining, entry: EntryPlan): Promise<void
     command`${containerOptions(host, entry)} ${image} ${flagsOf(host, entry, agent)}`,
   )
   await awaitTraefik()
-  startFloatingAddress(run, entry.floatingIp)
+  startFloatingAddress(host, entry.floatingIp)
   if (entry.hook) await awaitHook(entry)
   sayKeptSecrets(host, entry)
   sayAddress(host, entry)

@@ -8,5 +8,5 @@ export interface Phase {
 export const phase = (title: string, apply: () => unknown, isNeeded = true): Phase[] =>
   isNeeded ? [{ title, apply }] : []
 
-export const listPhases = (phases: readonly Phase[]): string =>
+export const listPhases = (phases: readonly Pick<Phase, 'title'>[]): string =>
   phases.map(({ title }, index) => `  ${index + 1}. ${title}`).join('\n')
