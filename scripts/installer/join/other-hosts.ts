@@ -3,7 +3,8 @@ import { savedState } from '../host/agent.ts'
 import { isRunning } from '../host/engine.ts'
 import { hasTunnel } from '../host/network-container.ts'
 import { patiently, say } from '../host/terminal.ts'
-import { isNodeName, routeField, withoutBrackets } from '../lib/addresses.ts'
+import { routeField, withoutBrackets } from '../lib/addresses.ts'
+import { identityObstacle, installationObstacle, otherClusterObstacle, type Remedies } from '../lib/admission.ts'
 import { command, docker, pipeFrom, when } from '../lib/command.ts'
 import type { EntrySettings } from '../lib/entry-settings.ts'
 import { fail } from '../lib/errors.ts'
@@ -16,6 +17,16 @@ import { createJoinToken, failWithoutToken, type ManagementToken, requireManagem
 import { type HostDescription, isSecured, type JoinPlan, type JoinRequest, type OtherHost } from './plan.ts'
 
 const here = new Machine('')
+
+const remediesFor = ({ folder }: ExaminedHost): Remedies => ({
+  otherCluster:
+    'To add this host to that cluster, run scripts/join.sh there with this host as an argument. To remove that host from its cluster, run scripts/leave.sh --purge there',
+  invalidName: 'rename the host with: hostnamectl set-hostname NAME',
+  sameAddress: 'list each host only once, and do not list this host',
+  sameName: 'rename it with: hostnamectl set-hostname NAME',
+  dockerError: 'Check that Docker is running, and that you are root or a member of the docker group',
+  clone: `this host was installed from the sources in ${folder}; to upgrade it, run: cd ${folder} && git pull && scripts/join.sh`,
+})
 
 /** A new host is like this host. A member stays in or out unless an option says otherwise. */
 const getsNetwork = ({ host, options }: JoinRequest, { cluster }: { cluster: string }): boolean =>
@@ -50,10 +61,8 @@ async function check(request: JoinRequest, machine: Machine): Promise<OtherHost>
     fail(
       'the docker command is not installed; on Debian, run: apt-get install -y docker.io docker-compose (add docker-cli on Debian 13 or later). On Alpine, run: apk add docker docker-cli-compose',
     )
-  if (other.dockerError)
-    fail(
-      `cannot use Docker: ${other.dockerError}. Check that Docker is running, and that you are root or a member of the docker group`,
-    )
+  const obstacle = installationObstacle(other, remediesFor(other))
+  if (obstacle) fail(obstacle)
   const architecture = docker`version --format {{.Server.Arch}}`.must()
   if (other.architecture !== architecture)
     fail(
@@ -62,10 +71,6 @@ async function check(request: JoinRequest, machine: Machine): Promise<OtherHost>
   if (!other.hasCompose)
     fail(
       'Docker Compose is not installed; on Debian, run: apt-get install -y docker-compose (or docker-compose-plugin if you use the Docker apt repository). On Alpine, run: apk add docker-cli-compose',
-    )
-  if (other.isClone)
-    fail(
-      `this host was installed from the sources in ${other.folder}; to upgrade it, run: cd ${other.folder} && git pull && scripts/join.sh`,
     )
   if (!other.isFolderWritable)
     fail(`cannot write to ${other.folder}; run this command as root, or set ROLLCALL_FOLDER to another directory`)
@@ -90,24 +95,11 @@ function compare(
     fail(
       'the host already belongs to a cluster, which might not be the cluster that this host is about to join. Run this script without that host first',
     )
-  if (other.cluster && other.cluster !== cluster)
-    fail(
-      'the host belongs to another cluster. To add this host to that cluster, run scripts/join.sh there with this host as an argument. To remove that host from its cluster, run scripts/leave.sh --purge there',
-    )
-  if (!isNodeName(other.name))
-    fail(
-      `"${other.name}" is not a valid node name (use only letters, digits and dashes); rename the host with: hostnamectl set-hostname NAME`,
-    )
-  for (const { machine, name, address } of [{ machine: here, name: host.name, address: host.publicIp }, ...earlier]) {
-    if (address === other.address)
-      fail(
-        `the host has the same address as ${machine.label} (${address}); list each host only once, and do not list this host`,
-      )
-    if (name.toLowerCase() === other.name.toLowerCase())
-      fail(
-        `the host has the same name as ${machine.label} (${other.name}); rename it with: hostnamectl set-hostname NAME`,
-      )
-  }
+  const remedies = remediesFor(other)
+  const own = { machine: here, name: host.name, address: host.publicIp }
+  const obstacle =
+    otherClusterObstacle(other, cluster, remedies) ?? identityObstacle(other, [own, ...earlier], remedies)
+  if (obstacle) fail(obstacle)
   if (tunnel && !other.cluster)
     fail(
       'a new host cannot join the tunnel over SSH. Run scripts/join.sh --hand-out on a reachable member, and run the join command that it prints on that host',

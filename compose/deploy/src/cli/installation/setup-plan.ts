@@ -3,11 +3,16 @@ import { BlockList, isIP, isIPv4 } from 'node:net'
 import {
   familyOf,
   isInternetAddress,
-  isNodeName,
   parseListener,
   publishersOf,
   withoutBrackets,
 } from 'rollcall-installer/lib/addresses'
+import {
+  identityObstacle,
+  installationObstacle,
+  otherClusterObstacle,
+  type Remedies,
+} from 'rollcall-installer/lib/admission'
 import { type EntrySettings, entryHostsMax, movesAddress, variableOf } from 'rollcall-installer/lib/entry-settings'
 import { featuresOf } from 'rollcall-installer/lib/env-file'
 import { fail } from 'rollcall-installer/lib/errors'
@@ -190,27 +195,33 @@ function holdersOf(host: HostFacts, protocol: string, ports: number[]): Role['si
 export const describeHolders = ({ containers, programs }: Role['site']): string =>
   [...containers.map((name) => `the container ${name}`), ...programs].join(' and ')
 
-function clusterObstacle(host: Candidate & Role, seed: Candidate, earlier: (Candidate & Role)[]): string | undefined {
-  const { name, address, cluster, settings } = host
-  const purge = `run ${host.folder}/scripts/leave.sh --purge there`
+const purgeAdvice = ({ folder }: Candidate): string => `run ${folder}/scripts/leave.sh --purge there`
+
+function remediesFor(host: Candidate): Remedies {
   const rename = `choose a name with NAME=${host.machine.label}`
-  if (cluster && cluster !== seed.cluster)
-    return `the host belongs to another cluster than ${seed.name}; to remove the host from its cluster, ${purge}`
+  return {
+    otherCluster: `To remove the host from its cluster, ${purgeAdvice(host)}`,
+    invalidName: rename,
+    sameAddress: 'list each host once, or choose a network with --subnet',
+    sameName: rename,
+    dockerError: 'Start Docker with "systemctl start docker"',
+    clone: `${host.folder} has a clone of the repository, whose files would be overwritten; move the clone, or run its scripts/join.sh`,
+  }
+}
+
+function clusterObstacle(host: Candidate & Role, seed: Candidate, earlier: (Candidate & Role)[]): string | undefined {
+  const { name, cluster, settings } = host
+  const remedies = remediesFor(host)
+  const otherCluster = otherClusterObstacle(host, seed.cluster, remedies)
+  if (otherCluster) return otherCluster
   if (!seed.cluster && (settings.JOIN_IP || (!host.agent && featuresOf(settings.COMPOSE_FILE).isSecure)))
-    return `the host has the settings of an earlier cluster; to delete these settings and the agent's data, ${purge}`
+    return `the host has the settings of an earlier cluster; to delete these settings and the agent's data, ${purgeAdvice(host)}`
   // This option came with the installer whose other options the plugin uses.
   if (cluster && !host.leaveOptions.includes('--dry-run'))
     return `the host runs an older release; run "docker rollcall host upgrade ${host.machine.label}" first`
   if (host.chosenName && host.chosenName !== name)
     return `the host is a member under the name ${name}; omit "${host.chosenName}="`
-  if (!isNodeName(name)) return `"${name}" is not a valid name (use only letters, digits and dashes); ${rename}`
-  for (const other of earlier) {
-    if (address && other.address === address)
-      return `the host has the same address as ${other.machine.label} (${address}); list each host once, or choose a network with --subnet`
-    if (other.name.toLowerCase() === name.toLowerCase())
-      return `the host has the same name as ${other.machine.label} (${name}); ${rename}`
-  }
-  return undefined
+  return identityObstacle(host, earlier, remedies)
 }
 
 function systemObstacle(host: Candidate & Role, subnet: string | undefined): string | undefined {
@@ -220,10 +231,8 @@ function systemObstacle(host: Candidate & Role, subnet: string | undefined): str
     return `the host has no address ${subnet ? `in ${subnet}` : "of the other hosts' IP version"}. Its addresses are: ${addresses}`
   if (installs && !/debian|ubuntu/.test(host.system))
     return `${installs === 'docker' ? 'Docker' : 'Docker Compose'} is missing, and Rollcall installs it only on Debian and Ubuntu; see https://docs.docker.com/engine/install/`
-  if (host.hasDocker && host.dockerError)
-    return `cannot use Docker: ${host.dockerError}. Start Docker with "systemctl start docker"`
-  if (host.isClone)
-    return `${host.folder} has a clone of the repository, whose files would be overwritten; move the clone, or run its scripts/join.sh`
+  const obstacle = installationObstacle(host, remediesFor(host))
+  if (obstacle) return obstacle
   const needed = installs ? 2500 : 1500
   if (freeMegabytes < needed)
     return `the disk has ${freeMegabytes} MB free, but the installation needs ${needed} MB for ${host.folder} and Docker's data; free some space`

@@ -12,8 +12,8 @@ the plan of an installation names the obstacles of all hosts:
   - |-
     no host was changed, because some hosts are not ready:
       root@host2: the host has the same name as root@host1 (HOST1); choose a name with NAME=root@host2
-      root@host3: "a_b" is not a valid name (use only letters, digits and dashes); choose a name with NAME=root@host3
-      root@host4: the host belongs to another cluster than host1; to remove the host from its cluster, run /opt/rollcall/scripts/leave.sh --purge there
+      root@host3: "a_b" is not a valid node name (use only letters, digits and dashes); choose a name with NAME=root@host3
+      root@host4: the host belongs to another cluster. To remove the host from its cluster, run /opt/rollcall/scripts/leave.sh --purge there
       root@host5: Docker is missing, and Rollcall installs it only on Debian and Ubuntu; see https://docs.docker.com/engine/install/
       root@host6: the disk has 12 MB free, but the installation needs 1500 MB for /opt/rollcall and Docker's data; free some space
       root@host7: another process is using port 51820/udp, which Rollcall needs; stop it, or set NETWORK_PORT to a free port in /opt/rollcall/compose/.env
