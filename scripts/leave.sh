@@ -5,8 +5,8 @@
 #   scripts/leave.sh [OPTIONS]               Remove this host. The cluster deletes the host's vote, services and
 #                                            tokens. The script then removes Rollcall's containers and the `registry`
 #                                            and `registrator` commands. Your own containers keep running.
-#   scripts/leave.sh [OPTIONS] USER@HOST...  Do the same on other hosts over SSH, one host at a time. This host is
-#                                            not changed. You can also write ssh://[USER@]HOST[:PORT].
+#   scripts/leave.sh [OPTIONS] USER@HOST...  Do the same on other hosts over SSH, one host at a time. This host
+#                                            stays a member. You can also write ssh://[USER@]HOST[:PORT].
 #   scripts/leave.sh [--yes] HOST            Remove another host that is permanently down. HOST is its name in the
 #                                            cluster.
 #

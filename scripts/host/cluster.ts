@@ -188,7 +188,7 @@ const isVoter = (peers: string[], { Addr, Tags }: Member & { Addr: string }): bo
 
 /** Adds the Raft servers that are missing from the list of members, which forgets a host that has been down for long. */
 export function allMembers(
-  members: (Member & { Addr: string })[],
+  members: (Member & { Addr: string; Port?: number })[],
   peers: string[],
   servers: Pick<Api.RaftConfigurationShape['Servers'][number], 'Node' | 'Address' | 'Voter'>[],
 ): ClusterMember[] {
@@ -197,6 +197,7 @@ export function allMembers(
       name: each.Name,
       status: memberStatuses[each.Status] ?? 'none',
       address: each.Addr,
+      ...(each.Port && each.Port !== 8301 ? { gossipPort: each.Port } : {}),
       isVoter: isVoter(peers, each),
     }),
   )

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { assertMentions } from '../mentions.ts'
 import { matchSnapshot } from '../snapshot.ts'
-import { agentSays, type JoinOptions, JoinStandIn, linesWith } from './join-stand-in.ts'
+import { agentSays, type JoinOptions, JoinStandIn, linesWith, settings } from './join-stand-in.ts'
 
 describe('scripts/leave.sh removes other hosts over SSH', () => {
   const host = new JoinStandIn()
@@ -40,6 +40,19 @@ describe('scripts/leave.sh removes other hosts over SSH', () => {
     assert.equal(code, 0, output)
     assert.deepEqual(calls(), ['host2 leaves --yes --purge', 'host3 waits for host2', 'host3 leaves --yes --purge'])
     assert.equal(output, 'leave: user@host2: done\nleave: ssh://host3: done\n')
+  })
+
+  it("and replaces the address of a removed host in this host's JOIN_IP", () => {
+    mkdirSync(host.path("host2's folder/compose"))
+    writeFileSync(host.path("host2's folder/compose/.env"), 'PUBLIC_IP=10.0.78.6\n')
+    const answers = agentSays('members', [
+      { name: 'host1', status: 'alive', address: '10.0.78.5', isVoter: true },
+      { name: 'host2', status: 'leaving', address: '10.0.78.6', isVoter: false },
+      { name: 'host3', status: 'alive', address: '10.0.78.7', isVoter: true },
+    ])
+    const { code, output, values } = leave('--yes user@host2', { file: `${settings}JOIN_IP=10.0.78.6\n`, answers })
+    assert.equal(code, 0, output)
+    assert.equal(values.JOIN_IP, '10.0.78.7')
   })
 
   it('and lets each host ask on a terminal', () => {

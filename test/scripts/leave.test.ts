@@ -1,6 +1,6 @@
 /** The messages, questions and refusals of scripts/leave.sh. Uses stand-ins for the docker command and the agent. */
 import assert from 'node:assert/strict'
-import { spawn } from 'node:child_process'
+import { execSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import {
   chmodSync,
@@ -17,11 +17,12 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { fileURLToPath } from 'node:url'
+import { parseEnv } from '../../scripts/installer/lib/env-file.ts'
 import { assertMentions } from '../mentions.ts'
 import { matchSnapshot } from '../snapshot.ts'
 import { agentEnvironment } from './agent/exec-server.ts'
 import { type Responses, scriptedAgent } from './agent/scripted-agent.ts'
-import { fastClock } from './installer-process.ts'
+import { fastClock, installerCall } from './installer-process.ts'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 
@@ -64,7 +65,9 @@ const healthyCluster: Responses = {
   'GET /v1/status/peers': ['10.0.77.22:8300', '10.0.77.16:8300', '10.0.77.17:8300'],
   'GET /v1/agent/members': members(1),
   'GET /v1/agent/services': { a: { Service: 'web' }, b: { Service: 'redis' }, c: { Service: 'web' } },
-  'GET /v1/operator/raft/configuration': { Servers: [{ Node: 'host2', ID: 'id2', Address: '10.0.77.16:8300', Voter: true }] },
+  'GET /v1/operator/raft/configuration': {
+    Servers: [{ Node: 'host2', ID: 'id2', Address: '10.0.77.16:8300', Voter: true }],
+  },
   'GET /v1/rollcall/acl/why': { Allowed: true },
   'GET /v1/rollcall/what-if': {
     Hosts: ['host1'],
@@ -127,6 +130,42 @@ describe('scripts/leave.sh', () => {
     const output = `${stdout}${stderr}`.replaceAll(folder, '/rollcall').replace(/^(.* \/etc\/| {2}…).*\n/gm, '')
     return { code, output, requests: agent.requests }
   }
+
+  const addSettings = (text: string) => writeFileSync(join(folder, 'compose/.env'), text, { flag: 'a' })
+  const settings = () => parseEnv(readFileSync(join(folder, 'compose/.env')), '.env').values
+
+  describe('with the secrets of an entry host', () => {
+    const hookSettings = 'compose/entry-hook.env'
+    const dnsCredentials = 'compose/dns-challenge.env'
+    const exists = (path: string) => existsSync(join(folder, path))
+    const saveAsJoinDoes = () => {
+      const entry = "{ hook: '#!/bin/sh', hookSettings: 'TOKEN=secret', dnsCredentials: 'KEY=secret' }"
+      execSync(installerCall('join/entry-point', `saveEntryFiles({ root: '.' }, ${entry})`), { cwd: folder })
+    }
+    beforeEach(() =>
+      addSettings('ENTRY_HOOK=yes\nENTRY_HOOK_SETTINGS=yes\nACME_DNS_PROVIDER=hetzner\nACME_DNS_CREDENTIALS=yes\n'),
+    )
+
+    it('deletes the copies that join.sh has made, and the settings that need the copies', async () => {
+      saveAsJoinDoes()
+      const { code, output } = await leave()
+      assert.equal(code, 0, output)
+      assert.deepEqual([hookSettings, dnsCredentials].filter(exists), [])
+      const { ENTRY_HOOK, ENTRY_HOOK_SETTINGS, ACME_DNS_PROVIDER, ACME_DNS_CREDENTIALS } = settings()
+      assert.equal(`${ENTRY_HOOK}${ENTRY_HOOK_SETTINGS}${ACME_DNS_PROVIDER}${ACME_DNS_CREDENTIALS}`, '')
+      matchSnapshot(output.split('\n').filter((line) => line.includes('secret')))
+    })
+
+    it('keeps a file that the user has written there, and a copy that the user has changed', async () => {
+      writeFileSync(join(folder, hookSettings), 'TOKEN=secret', { mode: 0o600 })
+      saveAsJoinDoes()
+      writeFileSync(join(folder, dnsCredentials), 'KEY=renewed')
+      const { output } = await leave()
+      assert.deepEqual([hookSettings, dnsCredentials].filter(exists), [hookSettings, dnsCredentials])
+      assert.equal(settings().ENTRY_HOOK_SETTINGS, 'yes')
+      assertMentions(output, `rm /rollcall/${hookSettings}`, `rm /rollcall/${dnsCredentials}`)
+    })
+  })
 
   describe('in the tunnel', () => {
     const network = `"ps -aq"*service=network*) echo n1 ;; "ps -aq"*) [[ -e $removed ]] || echo c1 c2 n1 ;;
@@ -450,6 +489,23 @@ describe('scripts/leave.sh', () => {
       assert.equal(code, 1, output)
       assert.ok(requests.includes('PUT /v1/agent/force-leave/host2?prune'))
       matchSnapshot(linesWith(output, 'id2'))
+    })
+
+    it("replaces the host's address in this host's JOIN_IP", async () => {
+      addSettings('JOIN_IP=10.0.77.16\n')
+      const host3 = { Name: 'host3', Addr: '10.0.77.17', Status: 1, Tags: { port: '8300' } }
+      const remaining = [...members(4).slice(0, 1), host3]
+      let memberList = [...members(4), host3]
+      const { code, output } = await leave('host2', '', {
+        'GET /v1/agent/members': () => memberList,
+        'GET /v1/operator/raft/configuration': { Servers: [] },
+        'PUT /v1/agent/force-leave/host2': () => {
+          memberList = remaining
+        },
+      })
+      assert.equal(code, 0, output)
+      assert.equal(settings().JOIN_IP, '10.0.77.17')
+      matchSnapshot(linesWith(output, '10.0.77.17'))
     })
 
     it('counts the tokens that an older registry keeps', async () => {

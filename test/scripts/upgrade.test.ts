@@ -48,6 +48,26 @@ describe('scripts/upgrade.sh', () => {
     ])
   })
 
+  describe('with an address of no member in JOIN_IP', () => {
+    const settings = 'NODE_NAME=host1\nDNS_BIND=127.0.0.1\nJOIN_IP=10.0.77.99'
+    beforeEach(() => {
+      host.write('compose/.env', settings)
+      host.memberAddresses = { host1: '10.0.77.22', host2: '10.0.77.16' }
+    })
+
+    it('writes the addresses of the other members', async () => {
+      host.write('agent-variable', 'JOIN_IP=10.0.77.99')
+      assertOutcome(await host.upgrade(), 0, lockedUpgrade)
+      assert.match(host.read('compose/.env') ?? '', /^JOIN_IP=10\.0\.77\.16\b/m)
+    })
+
+    it('keeps an address that the user has chosen since the agent started', async () => {
+      host.write('agent-variable', 'JOIN_IP=10.0.77.16')
+      assertOutcome(await host.upgrade(), 0, lockedUpgrade)
+      assert.equal(host.read('compose/.env'), settings)
+    })
+  })
+
   it('blocks the address ranges once, with the new image, before it replaces the network container', async () => {
     host.write('compose/.env', 'NODE_NAME=host1\nDNS_BIND=127.0.0.1\nCOMPOSE_FILE=compose.yml:network.yml')
     host.write('containers/network', 'network-old')

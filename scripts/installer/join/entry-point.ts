@@ -17,6 +17,7 @@ import { textOf, writeUserFile } from '../host/files.ts'
 import type { Installation } from '../host/installation.ts'
 import { isForPlugin, patiently } from '../host/terminal.ts'
 import { command, docker, type Outcome, when } from '../lib/command.ts'
+import { copyMark, copyMarkPath, isSecretFile } from '../lib/entry-secrets.ts'
 import { entryFiles, variableOf } from '../lib/entry-settings.ts'
 import { fail } from '../lib/errors.ts'
 import { lastLine, linesOf } from '../lib/text.ts'
@@ -26,11 +27,10 @@ import { sayVrrpRule } from './firewall-advice.ts'
 export function saveEntryFiles(host: Installation, entry: EntryPlan): void {
   for (const file of ['hook', 'hookSettings', 'dnsCredentials'] as const) {
     const path = entryPath(host, file)
-    if (
-      entry[file] &&
-      entry[file] !== textOf(path) &&
-      !writeUserFile(path, file === 'hook' ? '700' : '600', entry[file])
-    )
+    const content = entry[file]
+    if (!content || content === textOf(path)) continue
+    const isMarked = !isSecretFile(file) || writeUserFile(copyMarkPath(path), '600', copyMark(content))
+    if (!isMarked || !writeUserFile(path, file === 'hook' ? '700' : '600', content))
       fail(`cannot write compose/${entryFiles[file]}`)
   }
 }

@@ -1,6 +1,7 @@
 /** Removes the vote, the services and the tokens of a host that is permanently down. */
 import { askCluster, sayWhatIf } from '../host/agent.ts'
 import type { Installation } from '../host/installation.ts'
+import { correctOwnJoinIp } from '../host/join-ip.ts'
 import { applyPhases, patiently, say } from '../host/terminal.ts'
 import { fail } from '../lib/errors.ts'
 import { phase } from '../lib/phases.ts'
@@ -41,6 +42,11 @@ export async function removeDeadHost(host: Installation, agent: string, options:
   await applyPhases(phases.flat(), options.isDryRun)
   if (options.isDryRun) return
   say(`${name} was removed from the cluster`)
+  await correctOwnJoinIp(host, [name])
+  if (host.setting('ENTRY_HOOK_SETTINGS') === 'yes' || host.setting('ACME_DNS_CREDENTIALS') === 'yes')
+    say(
+      `if ${name} was an entry host, its disk still has the secrets of the entry hook or of DNS challenges; replace these secrets at your provider`,
+    )
   if (host.isInTunnel)
     say(
       `a host that is removed from the tunnel needs a new join command to come back. To uninstall Rollcall, run scripts/leave.sh on ${name}`,

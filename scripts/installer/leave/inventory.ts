@@ -2,11 +2,12 @@
 import { existsSync, rmSync } from 'node:fs'
 import { installedPlugins } from '../host/docker-plugin.ts'
 import { entryContainers, entryPath, sayKeptSecrets, traefikContainer } from '../host/entry-containers.ts'
-import { permits } from '../host/files.ts'
+import { kindOf, permits, textOf } from '../host/files.ts'
 import { installedCommands } from '../host/host-commands.ts'
 import type { Installation } from '../host/installation.ts'
 import { printError, say } from '../host/terminal.ts'
 import { type Command, command, docker, showErrors } from '../lib/command.ts'
+import { copyMark, copyMarkPath, secretFiles } from '../lib/entry-secrets.ts'
 import { entryFiles } from '../lib/entry-settings.ts'
 import { fail } from '../lib/errors.ts'
 import { linesOf, shellQuoted, wordsOf } from '../lib/text.ts'
@@ -50,6 +51,26 @@ export const ownVolumes = ({ project }: Installation): string[] =>
       /^\S+(?= (registry-data|network-data|host-dns|traefik-acme|(registrator|app|client|network)-credentials)$)/gm,
     ) ?? []
 
+/** The secrets that Rollcall has copied to this host, and that the user has not changed since. */
+const copiedSecrets = (host: Installation): typeof secretFiles =>
+  secretFiles.filter(({ file }) => {
+    const path = entryPath(host, file)
+    return kindOf(path) === 'file' && textOf(copyMarkPath(path)) === copyMark(textOf(path))
+  })
+
+export const hasCopiedSecrets = (host: Installation): boolean => copiedSecrets(host).length > 0
+
+export function deleteCopiedSecrets(host: Installation): void {
+  for (const { file, unset, options } of copiedSecrets(host)) {
+    if (host.hasSettings) host.update(unset)
+    const path = entryPath(host, file)
+    for (const each of [path, copyMarkPath(path)]) rmSync(each)
+    say(
+      `deleted compose/${entryFiles[file]}, the copy of a secret. If this host becomes an entry host again, pass ${options} to scripts/join.sh`,
+    )
+  }
+}
+
 export function purge(host: Installation): void {
   const volumes = ownVolumes(host)
   const images = ownImages()
@@ -69,8 +90,9 @@ export function purge(host: Installation): void {
     docker`image rm`,
     untagged.flatMap((line) => isOurs.exec(line)?.[0] ?? []),
   )
+  const marks = secretFiles.map(({ file }) => copyMarkPath(entryPath(host, file)))
   // `docker rollcall host upgrade` links to the files of a clone.
-  for (const path of [host.envPath, ...copiedFiles.map(([file]) => entryPath(host, file))])
+  for (const path of [host.envPath, ...copiedFiles.map(([file]) => entryPath(host, file)), ...marks])
     for (const each of new Set([path, path.replace('/.installed/compose/', '/compose/')])) rmSync(each, { force: true })
 }
 
@@ -89,7 +111,13 @@ export function sayWhatGoes(host: Installation, purges: boolean): void {
   )
   list('the containers of the entry point', entryContainers())
   list('commands', [...installedCommands(), ...installedPlugins()])
-  if (!purges) return
+  if (!purges) {
+    list(
+      'copies of secrets',
+      copiedSecrets(host).map(({ file }) => `compose/${entryFiles[file]}`),
+    )
+    return
+  }
   list('volumes, including all their data', ownVolumes(host))
   list('images', ownImages())
   if (host.hasSettings) list('settings', ['compose/.env'])

@@ -8,7 +8,8 @@ import { askAgent, type ExaminedHost, examine, examineAll } from '../remote/fact
 import { Machine } from '../remote/machine.ts'
 import type { LeaveOptions } from './options.ts'
 
-export const leaveOverSsh = (options: LeaveOptions): Promise<void> =>
+/** @returns the removed hosts */
+export const leaveOverSsh = (options: LeaveOptions): Promise<ExaminedHost[]> =>
   deferringSignals(async () => {
     const machines = options.targets.map((target) => new Machine(target))
     const hosts = await examineAll(
@@ -27,6 +28,7 @@ export const leaveOverSsh = (options: LeaveOptions): Promise<void> =>
           `the removal did not finish on ${host.machine.label} (see above), and the hosts after it were not changed. Run this script again to continue`,
         )
     }
+    return options.isDryRun ? [] : hosts
   })
 
 async function check(machine: Machine, { flags }: LeaveOptions): Promise<ExaminedHost> {

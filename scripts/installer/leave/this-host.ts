@@ -18,6 +18,8 @@ import { linesOf } from '../lib/text.ts'
 import { within } from '../lib/waiting.ts'
 import { announceDockerDns, undoDockerDns } from './docker-dns.ts'
 import {
+  deleteCopiedSecrets,
+  hasCopiedSecrets,
   ownContainers,
   ownVolumes,
   programServices,
@@ -49,6 +51,11 @@ export async function leaveHere(host: Installation, agent: string, options: Leav
   }
   const phases = [
     hasContainers ? planDeparture(host, agent, options, membership) : planCleanup(host, options, isInstalled),
+    phase(
+      "Delete the copies of the entry point's secrets",
+      () => deleteCopiedSecrets(host),
+      !options.purges && hasCopiedSecrets(host),
+    ),
     phase('Remove the commands "registry" and "registrator"', removeCommands),
     phase('Remove "docker rollcall"', removePlugin),
     phase(

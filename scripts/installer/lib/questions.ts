@@ -92,6 +92,8 @@ export interface ClusterMember {
   status: MemberStatus
   /** Without brackets and port. */
   address: string
+  /** Absent for the default port, 8301. */
+  gossipPort?: number
   isVoter: boolean
 }
 

@@ -2,13 +2,14 @@
 import type { ChildProcess } from 'node:child_process'
 import type { Readable } from 'node:stream'
 import { type Command, command, docker, type Outcome, pipeFrom } from '../lib/command.ts'
+import { copyMark, copyMarkPath, isSecretFile } from '../lib/entry-secrets.ts'
 import { type EntrySettings, entryFiles, shippedHooks } from '../lib/entry-settings.ts'
 import { hostTexts } from '../lib/scripts.ts'
 import { sha256 } from '../lib/text.ts'
 import type { ExaminedHost } from './facts.ts'
 import type { Machine } from './machine.ts'
 
-type Destination = Pick<ExaminedHost, 'machine' | 'folder'>
+export type Destination = Pick<ExaminedHost, 'machine' | 'folder'>
 
 export const allImages = ['registry', 'registrator', 'distributed_app', 'distributed_client', 'network', 'entry']
 
@@ -42,19 +43,41 @@ export async function copyFiles(from: Destination, to: Destination): Promise<voi
   )
 }
 
+/** Empty if the file does not exist. */
+export async function readRemoteFile({ machine }: Destination, path: string): Promise<Buffer> {
+  // A login script may print lines first.
+  const program = command`sh -c '[ ! -e "$0" ] || text=$(base64 <"$0") && echo "content:$text"' ${path}`
+  const output = await machine.must(`read ${path}`, program)
+  return Buffer.from(output.split('content:').at(-1) ?? '', 'base64')
+}
+
+/** Keeps the mode, owner and links of an existing file, and its content after a failure. */
+export async function writeRemoteFile(
+  { machine }: Destination,
+  path: string,
+  mode: string,
+  content: string | Buffer,
+): Promise<void> {
+  await machine.must(
+    `write ${path}`,
+    command`bash --norc -c ${hostTexts.writeFile} write-file ${path} ${mode} cat`,
+    content,
+  )
+}
+
 /** Copies the files of the settings. @returns the variables and options with which join.sh makes the host an entry host */
 export async function sendEntrySettings(
-  { machine, folder }: Destination,
+  host: Destination,
   settings: EntrySettings,
 ): Promise<{ variables: Command; options: Command }> {
   async function copy(file: keyof typeof entryFiles, mode: string): Promise<string> {
-    const path = settings[file] && `${folder}/compose/${entryFiles[file]}`
-    if (path)
-      await machine.must(
-        `write ${path}`,
-        command`bash --norc -c ${hostTexts.writeFile} write-file ${path} ${mode} cat`,
-        settings[file],
-      )
+    const content = settings[file]
+    if (!content) return ''
+    const path = `${host.folder}/compose/${entryFiles[file]}`
+    // A file that has this content already may be the user's original.
+    if (isSecretFile(file) && `${await readRemoteFile(host, path)}` !== content)
+      await writeRemoteFile(host, copyMarkPath(path), mode, copyMark(content))
+    await writeRemoteFile(host, path, mode, content)
     return path
   }
   const hook = shippedHooks.has(settings.hook) ? settings.hook : await copy('hook', '700')

@@ -1,8 +1,9 @@
 /** Replaces the agent, and rolls back if the new agent does not work. An obstacle is empty if all is well. */
 import { askCluster } from '../host/agent.ts'
 import { beginStandby, endStandby, standbyContainer } from '../host/dns-standby.ts'
-import { hasImage, inspect, isRunning, keepsRestarting, showLog } from '../host/engine.ts'
+import { environmentOf, hasImage, inspect, isRunning, keepsRestarting, showLog } from '../host/engine.ts'
 import type { Installation } from '../host/installation.ts'
+import { correctOwnJoinIp } from '../host/join-ip.ts'
 import { dropSavedRecursor } from '../host/name-servers.ts'
 import { patiently, say } from '../host/terminal.ts'
 import { fail } from '../lib/errors.ts'
@@ -20,6 +21,8 @@ export async function replaceAgent(host: Installation, builds: Builds, newImage:
     running
   builds.keepForRollback('registry')
   await dropSavedRecursor(host)
+  // A value that the agent does not have yet is the user's latest choice.
+  if (environmentOf(agent).includes(`JOIN_IP=${host.setting('JOIN_IP')}`)) await correctOwnJoinIp(host, [])
   // An upgrade gives no leader to a cluster that has none.
   const goal = (await askCluster(agent, 'has-leader', {})) ? 'votes' : 'answers'
   await coverDns(host, [newImage, running], previous)

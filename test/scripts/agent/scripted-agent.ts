@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 
-/** The JSON body for each `METHOD PATH`. An error is sent with status 500, and a missing entry with status 404. */
+/** The JSON body for each `METHOD PATH`. An error is sent with status 500, and a missing entry with status 404. A function is called for each request. */
 export type Responses = Record<string, unknown>
 
 export interface ScriptedAgent {
@@ -17,7 +17,8 @@ export async function scriptedAgent(responses: Responses): Promise<ScriptedAgent
   const requests: string[] = []
   const server = createServer(({ method, url = '' }, response) => {
     requests.push(`${method} ${url}`)
-    const body = responses[`${method} ${url.split('?')[0]}`]
+    const entry = responses[`${method} ${url.split('?')[0]}`]
+    const body = typeof entry === 'function' ? entry() : entry
     if (body instanceof Error) response.writeHead(500).end(body.message)
     else response.writeHead(body === undefined ? 404 : 200).end(JSON.stringify(body))
   })

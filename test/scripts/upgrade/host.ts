@@ -26,6 +26,8 @@ export class Host {
   voters: string[] = ['host1', 'host2', 'host3']
   readReplicas: string[] = []
   hasLeader = true
+  /** The address of each member, by name, for the tests that need addresses. */
+  memberAddresses: Record<string, string> | undefined
   isHealthy: (server: string) => boolean = () => true
   /** Whether the agent of host1 answers. */
   answers: () => boolean = () => true
@@ -138,6 +140,10 @@ export class Host {
       return json(
         url.endsWith('self') ? { Member: member('host1') } : [...this.voters, ...this.readReplicas].map(member),
       )
+    }
+    if (url === '/v1/agent/members' && this.memberAddresses) {
+      const members = Object.entries(this.memberAddresses)
+      return json(members.map(([Name, Addr]) => ({ Name, Addr, Status: 1, Tags: { port: '8300' } })))
     }
     if (!this.hasLeader && !url.startsWith('/v1/agent/')) return { status: 500, text: 'No cluster leader' }
     if (url === '/v1/rollcall/network/peers') return json({ Hosts: [{ Name: 'host1', Endpoint: '' }] })

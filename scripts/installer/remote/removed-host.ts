@@ -1,0 +1,58 @@
+/** Cleans up over SSH after the removal of a host. Works with hosts of every release, and can be repeated. */
+import { command } from '../lib/command.ts'
+import { copyMarkPath, secretFiles } from '../lib/entry-secrets.ts'
+import { entryFiles } from '../lib/entry-settings.ts'
+import { type EnvFile, parseEnv, withValues } from '../lib/env-file.ts'
+import { checkJoinIp, type JoinIpCheck } from '../lib/join-ip.ts'
+import type { Ask } from '../lib/questions.ts'
+import { type Destination, readRemoteFile, writeRemoteFile } from './delivery.ts'
+import { askAgent, type ExaminedHost } from './facts.ts'
+
+/**
+ * Removes the addresses of former members from the JOIN_IP of a remaining host. Does not restart the agent, whose container keeps the
+ * old value until the next upgrade.
+ * @param removed the names of hosts that have just been removed
+ * @returns what the check has found; `outdated` means that the value has been corrected
+ */
+export async function correctJoinIp(
+  host: Destination & Pick<ExaminedHost, 'agent'>,
+  removed: readonly string[],
+): Promise<JoinIpCheck> {
+  const ask: Ask = (question, args) => askAgent(host, question, args)
+  const file = await readSettings(host)
+  const check = await checkJoinIp(ask, file.values, removed)
+  if (check.state === 'outdated') await writeSettings(host, file, { JOIN_IP: check.joinIp })
+  return check
+}
+
+/**
+ * Deletes each secret of the entry point that a remaining host has too. Call this function after leave.sh, which knows no other hosts.
+ * @returns the paths of the files that stay, because each may be the only copy
+ */
+export async function deleteEntrySecrets(removed: Destination, remaining: readonly Destination[]): Promise<string[]> {
+  const kept: string[] = []
+  for (const { file, unset } of secretFiles) {
+    const pathOn = ({ folder }: Destination): string => `${folder}/compose/${entryFiles[file]}`
+    const path = pathOn(removed)
+    const content = await readRemoteFile(removed, path)
+    if (content.length === 0) continue
+    const copies = await Promise.all(remaining.map((host) => readRemoteFile(host, pathOn(host))))
+    const isLink = (await removed.machine.run(command`test -L ${path}`)).ok
+    if (isLink || !copies.some((copy) => copy.equals(content))) {
+      kept.push(path)
+      continue
+    }
+    const settings = await readSettings(removed)
+    if (Object.keys(unset).some((key) => settings.values[key])) await writeSettings(removed, settings, unset)
+    await removed.machine.must(`delete ${path}`, command`rm -f -- ${path} ${copyMarkPath(path)}`)
+  }
+  return kept
+}
+
+const settingsPath = ({ folder }: Destination): string => `${folder}/compose/.env`
+
+const readSettings = async (host: Destination): Promise<EnvFile> =>
+  parseEnv(await readRemoteFile(host, settingsPath(host)), settingsPath(host))
+
+const writeSettings = (host: Destination, file: EnvFile, changes: Record<string, string>): Promise<void> =>
+  writeRemoteFile(host, settingsPath(host), '644', withValues(file, changes))
