@@ -126,7 +126,12 @@ export const testRows: readonly TestRow[] = [
   ['registrator/test/{entry-hooks,names,traefik}', 'ci', 'registrator'],
   ['test/packages/release', 'ci', 'packages'],
   ['test/scripts/{cluster,leave,upgrade}', 'ci', 'install', 25],
-  ['test/scripts/{join-*,counting-reporter,leave-*,probes,user-files,port-rules,standby-rules}', 'ci', 'install', 10],
+  [
+    'test/scripts/{join-*,counting-reporter,leave-*,probes,removed-host,user-files,port-rules,standby-rules}',
+    'ci',
+    'install',
+    10,
+  ],
 
   // Every release.
   ['test/docker/gate/nat', 'release', 'nat', 900],

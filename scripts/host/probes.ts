@@ -1,9 +1,10 @@
-/** Tests DNS servers and ports from a container. Imports only Node's modules, and has the exit statuses that the installer's programs.ts lists. */
+/** Tests DNS servers and ports from a container. Imports only Node's modules and types, and has the exit statuses that the installer's programs.ts lists. */
 import { createSocket, type Socket } from 'node:dgram'
 import { Resolver } from 'node:dns/promises'
 import { once } from 'node:events'
 import { connect, createServer, isIP } from 'node:net'
 import { setTimeout } from 'node:timers/promises'
+import type { Probe, ProbeAnswer, ProbeArguments } from '../installer/lib/probes.ts'
 
 const yes = 0
 const no = 20
@@ -39,45 +40,41 @@ const bodyAt = (url: string): Promise<string> =>
     .then((response) => (response.ok ? response.text() : ''))
     .catch(() => '')
 
-const commands: Record<string, (...args: string[]) => Promise<number>> = {
-  /** Says no only if the server is silent or its port is closed. An error response is an answer. */
-  'dns-answers': (server, name, type, timeout, tries) =>
-    query(server, name, type, Number(timeout), Number(tries)).then(
-      () => yes,
-      ({ code }) => (['ETIMEOUT', 'ECONNREFUSED', 'ECANCELLED'].includes(code) ? no : yes),
+const probes: { [P in Probe]: (args: ProbeArguments<P>) => Promise<ProbeAnswer<P>> } = {
+  'dns-answers': ({ server, name, type, timeoutMs, tries }) =>
+    query(server, name, type, timeoutMs, tries).then(
+      () => true,
+      ({ code }) => !['ETIMEOUT', 'ECONNREFUSED', 'ECANCELLED'].includes(code),
     ),
-  /** Prints an address of the name. Retries, because the leader registers a host a moment after the host has joined. */
-  async resolve(server, name, family) {
+  async resolve({ server, name, family }) {
     for (let attempt = 0; attempt <= 20; attempt++, await setTimeout(500)) {
-      const [address] = (await query(server, name, family === '6' ? 'AAAA' : 'A', 1000, 1).catch(() => [])) as string[]
-      if (address === undefined) continue
-      console.log(address)
-      return yes
+      const addresses = (await query(server, name, family === 6 ? 'AAAA' : 'A', 1000, 1).catch(() => [])) as string[]
+      if (addresses.length > 0) return addresses
     }
-    return no
+    return []
   },
-  /** Prints this host's address as a member's file server sees it, and the address of the member's leader or `-`. */
-  async 'translated-address'(filesUrl, apiUrl) {
+  async 'translated-address'({ filesUrl, apiUrl }) {
     const [seen, leader] = await Promise.all([bodyAt(`${filesUrl}/address`), bodyAt(`${apiUrl}/v1/status/leader`)])
-    const leaderAddress = /^"\[?([\da-f.:]+)\]?:\d+"/.exec(leader)?.[1] ?? '-'
-    if (isIP(seen.trim()) === 0) return no
-    console.log(seen.trim().replace(/^::ffff:/, ''), leaderAddress)
-    return yes
+    return {
+      seen: isIP(seen.trim()) === 0 ? undefined : seen.trim().replace(/^::ffff:/, ''),
+      leader: /^"\[?([\da-f.:]+)\]?:\d+"/.exec(leader)?.[1],
+    }
   },
-  /** Prints the address at which the server of the join command sees this host, or else the error. */
-  async 'seen-address'(url) {
+  async 'seen-address'({ url }) {
     try {
       const response = await fetch(url, { signal: AbortSignal.timeout(10_000) })
       const address = (await response.text()).trim()
-      const isAddress = response.ok && isIP(address) === 4
-      console.log(isAddress ? address : `HTTP status ${response.status} without an IPv4 address`)
-      return isAddress ? yes : no
+      if (response.ok && isIP(address) === 4) return { ok: true, address }
+      return { ok: false, error: `HTTP status ${response.status} without an IPv4 address` }
     } catch (error) {
       const { message, cause } = error as Error & { cause?: Error }
-      console.log(cause?.message ?? message)
-      return no
+      return { ok: false, error: cause?.message ?? message }
     }
   },
+}
+
+/** The two sides of a port test, which take a list of ports and print lines. Each returns its exit status. */
+const portCommands: Record<string, (...args: string[]) => Promise<number>> = {
   /** Listens at each PORT/PROTOCOL for ten minutes. The first line of the output is `listens` or the error. */
   async listen(address, ...ports) {
     const listeners = Promise.all(ports.map((each) => listen(address, each.split('/'))))
@@ -102,4 +99,7 @@ const commands: Record<string, (...args: string[]) => Promise<number>> = {
 }
 
 const [command = '', ...args] = process.argv.slice(2)
-process.exit(await commands[command]!(...args))
+const portCommand = portCommands[command]
+if (portCommand) process.exit(await portCommand(...args))
+console.log(JSON.stringify(await probes[command as Probe](JSON.parse(args[0] ?? '{}'))))
+process.exit(yes)

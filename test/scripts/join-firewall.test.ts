@@ -23,7 +23,7 @@ describe('scripts/join.sh behind a firewall', () => {
   const iptables = table('ip filter', 'INPUT', 'policy drop')
   /** The sentence, and the commands below it. */
   const advice = (rules: string, file = settings) => {
-    const answers = '*"--network bridge"*dns-answers*) exit 20 ;;'
+    const answers = '*"--network bridge"*dns-answers*) echo false ;;'
     const { output } = host.run({ file, answers, launcher: launcher(rules) })
     const [sentence = '', ...commands] =
       /^.*\n( {2}for each .*\n)+/m.exec(output)?.[0].split('\n') ?? assert.fail(output)

@@ -5,7 +5,7 @@ import { isPublicAddress } from '../../registry/src/lib/ip.ts'
 import { isInternetAddress } from '../../scripts/installer/lib/addresses.ts'
 import { assertMentions } from '../mentions.ts'
 import { matchSnapshot } from '../snapshot.ts'
-import { agentSays, JoinStandIn, linesWith } from './join-stand-in.ts'
+import { agentSays, JoinStandIn, linesWith, probeFinds } from './join-stand-in.ts'
 
 describe('a public address', () => {
   it('is the same for the agent and the installer', () => {
@@ -31,7 +31,7 @@ describe('scripts/join.sh and the addresses of the host', () => {
   beforeEach(() => addIpCase(`"-o route get ${member}") echo "$4 via 10.0.78.1 dev lan1 src 10.0.78.5" ;;`))
 
   it('refuses a host that the member sees at a public address, before it uses the token or writes a file', () => {
-    const answers = '*translated-address*) echo 203.0.113.21 - ;;'
+    const answers = probeFinds('translated-address', { seen: '203.0.113.21' })
     const { code, errors, file } = host.run({ words: `--secure ${member} TOKEN`, answers })
     assert.deepEqual([code, file], [1, undefined], errors)
     assertMentions(errors, 'NAT', '203.0.113.21', '--tunnel', 'docs/guides/vpn.md')
@@ -39,14 +39,14 @@ describe('scripts/join.sh and the addresses of the host', () => {
   })
 
   for (const [reason, words, answer] of [
-    ['the user has chosen the address', '--public-ip 10.0.78.5', '203.0.113.21 -'],
-    ['the leader has a private address', '', '203.0.113.21 10.0.78.9'],
-    ["the member sees only Docker's proxy", '', '172.18.0.1 -'],
-  ])
+    ['the user has chosen the address', '--public-ip 10.0.78.5', { seen: '203.0.113.21' }],
+    ['the leader has a private address', '', { seen: '203.0.113.21', leader: '10.0.78.9' }],
+    ["the member sees only Docker's proxy", '', { seen: '172.18.0.1' }],
+  ] as const)
     it(`tries to join if ${reason}`, () => {
       const { code, output } = host.run({
         words: `${member} ${words}`,
-        answers: `*translated-address*) echo ${answer} ;;`,
+        answers: probeFinds('translated-address', answer),
       })
       assert.equal(code, 0, output)
     })

@@ -10,6 +10,7 @@ import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parseEnv } from '../../scripts/installer/lib/env-file.ts'
+import type { Probe, ProbeAnswer } from '../../scripts/installer/lib/probes.ts'
 import type { AnswerTo, Question } from '../../scripts/installer/lib/questions.ts'
 import { shellQuoted } from '../../scripts/installer/lib/text.ts'
 import { copyHostFiles, root } from '../docker/hosts.ts'
@@ -19,6 +20,10 @@ import { fastClock } from './installer-process.ts'
 /** A case for `answers`, with which the agent answers a question. */
 export const agentSays = <Q extends Question>(question: Q, answer: AnswerTo<Q>): string =>
   `*" sh ${question} {"*) echo ${shellQuoted(JSON.stringify(answer))} ;;`
+
+/** A case for `answers`, with the result of a probe. */
+export const probeFinds = <P extends Probe>(name: P, answer: ProbeAnswer<P>): string =>
+  `*" sh ${name} {"*) echo ${shellQuoted(JSON.stringify(answer))} ;;`
 
 /** Succeeds, and prints which containers to remove. From release 29 on, join.sh does not examine the machine's own Docker. */
 const docker = (answers: string) => `#!/bin/bash
@@ -37,7 +42,7 @@ case "$*" in
   ${agentSays('await-row', true)}
   ${agentSays('save-deploy-token', true)}
   ${agentSays('tunnel-obstacle', { ok: true })}
-  *.node.consul*) echo 10.0.77.16 ;;
+  *.node.consul*) echo '["10.0.77.16"]' ;;
   rm*) echo "TOLD: $*" >&2 ;;
 esac
 `

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { readFileSync, rmSync } from 'node:fs'
 import { assertMentions } from '../mentions.ts'
 import { matchSnapshot } from '../snapshot.ts'
-import { agentSays, type JoinOptions, JoinStandIn, linesWith, settings } from './join-stand-in.ts'
+import { agentSays, type JoinOptions, JoinStandIn, linesWith, probeFinds, settings } from './join-stand-in.ts'
 
 const tunnelFiles = 'COMPOSE_FILE=compose.yml:network.yml:tunnel.yml:secure.yml'
 const member = `${settings}COMPOSE_FILE=compose.yml:network.yml:secure.yml\n`
@@ -14,7 +14,7 @@ const inTunnel = (endpoint: string) =>
 const newHost = (seen = '198.51.100.21') => `*" up --no-start"*) touch $0.started ;;
   *"cd /data; if"*) if [[ -e $0.admitted ]]; then echo protected; else echo new; fi ;;
   *"secure join -"*) touch $0.admitted ;; *"cat >\\"\\$0\\""*) cat >$0.mark ;; *"rollcall/registry /data/security/admission") cat $0.mark ;;
-  *seen-address*) echo ${seen} ;; *"network key"*) echo KEY ;; *"network prepare"*) echo 10.210.7.1 ;;
+  ${probeFinds('seen-address', { ok: true, address: seen })} *"network key"*) echo KEY ;; *"network prepare"*) echo 10.210.7.1 ;;
   */network-peers.json) echo '{"Hosts": [{"Name": "vps", "Endpoint": "a", "Subnet": "10.210.3.0/24"}]}' ;;`
 /** Answers for a host whose containers run. */
 const running = `"ps -aq"*service=registry*) echo c1 ;; *"{{.State.Running}} /rollcall"*|*"{{.State.Running}} c1"|*"{{.State.Running}} n1") echo true ;;
@@ -100,7 +100,7 @@ describe('scripts/join.sh --tunnel', () => {
   })
 
   it('stays outside the tunnel if the member does not answer at port 8510', () => {
-    const { code, errors, values } = run('--tunnel 10.0.77.16 TOKEN', `*seen-address*) exit 20 ;; ${newHost()}`)
+    const { code, errors, values } = run('--tunnel 10.0.77.16 TOKEN', `*seen-address*) exit 1 ;; ${newHost()}`)
     assert.deepEqual([code, values.NETWORK_TUNNEL], [1, undefined])
     matchSnapshot(errors)
   })

@@ -5,10 +5,12 @@ import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process'
 import { createSocket, type Socket } from 'node:dgram'
 import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
+import { createServer as createHttpServer } from 'node:http'
 import { createServer } from 'node:net'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { withoutRegistry, withRegistry } from '../../scripts/installer/host/daemon-json.ts'
+import type { Probe, ProbeAnswer, ProbeArguments } from '../../scripts/installer/lib/probes.ts'
 import { root } from '../architecture/source.ts'
 import { freePort } from '../free-port.ts'
 
@@ -20,6 +22,12 @@ async function probe(...args: string[]): Promise<[number, string]> {
   child.stdin.end(source)
   const [output, errors, [code]] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')])
   return [code, `${output}${errors}`.trim()]
+}
+
+async function answerTo<P extends Probe>(name: P, args: ProbeArguments<P>): Promise<ProbeAnswer<P>> {
+  const [status, output] = await probe(name, JSON.stringify(args))
+  assert.equal(status, 0, output)
+  return JSON.parse(output)
 }
 
 describe('scripts/host/probes.ts', () => {
@@ -36,7 +44,8 @@ describe('scripts/host/probes.ts', () => {
 
   it('tells a DNS server that answers from a silent server', async () => {
     const server = `127.0.0.1:${socket.address().port}`
-    assert.deepEqual(await probe('dns-answers', server, 'host2.node.consul', 'A', '50', '1'), [20, ''])
+    const name = 'host2.node.consul'
+    assert.equal(await answerTo('dns-answers', { server, name, type: 'A', timeoutMs: 50, tries: 1 }), false)
     socket.on('message', (query, from) => {
       // The question without additional records, and one A record for 10.0.77.16.
       const question = query.subarray(12, query.indexOf(0, 12) + 5)
@@ -44,8 +53,23 @@ describe('scripts/host/probes.ts', () => {
       const response = [query.subarray(0, 2), Buffer.from(header, 'hex'), question, Buffer.from(record, 'hex')]
       socket.send(response, from.port, from.address)
     })
-    assert.deepEqual(await probe('dns-answers', server, '.', 'NS', '5000', '2'), [0, ''])
-    assert.deepEqual(await probe('resolve', server, 'host2.node.consul', '4'), [0, '10.0.77.16'])
+    assert.equal(await answerTo('dns-answers', { server, name: '.', type: 'NS', timeoutMs: 5000, tries: 2 }), true)
+    assert.deepEqual(await answerTo('resolve', { server, name, family: 4 }), ['10.0.77.16'])
+  })
+
+  it("reads this host's address and the leader's address from a member", async () => {
+    const bodies: Record<string, string> = { '/address': '203.0.113.21\n', '/v1/status/leader': '"[fd77::16]:8300"' }
+    const member = createHttpServer(({ url = '' }, response) => response.end(bodies[url])).unref()
+    const port = await freePort()
+    await once(member.listen(port, '127.0.0.1'), 'listening')
+    const url = `http://127.0.0.1:${port}`
+    assert.deepEqual(await answerTo('translated-address', { filesUrl: url, apiUrl: url }), {
+      seen: '203.0.113.21',
+      leader: 'fd77::16',
+    })
+    assert.deepEqual(await answerTo('seen-address', { url: `${url}/address` }), { ok: true, address: '203.0.113.21' })
+    assert.equal((await answerTo('seen-address', { url })).ok, false)
+    member.close()
   })
 
   it('reaches the ports of its own listener, and names a port that does not answer', async () => {

@@ -1,16 +1,11 @@
 /** Questions to this host's agent, which may be of any release, and probes of the network. */
 import { closeSync, openSync } from 'node:fs'
 import { type Command, docker } from '../lib/command.ts'
-import {
-  type Answer,
-  answerOf,
-  clusterAnswer,
-  clusterCommand,
-  type ProgramArguments,
-  probeCommand,
-} from '../lib/programs.ts'
+import type { Probe, ProbeAnswer, ProbeArguments } from '../lib/probes.ts'
+import { answerOf, clusterAnswer, clusterCommand, outputOf, probeCommand } from '../lib/programs.ts'
 import type { AnswerTo, ArgumentsOf, Question, Topic } from '../lib/questions.ts'
 import { hostTexts } from '../lib/scripts.ts'
+import { linesOf } from '../lib/text.ts'
 import { say } from './terminal.ts'
 
 /** Resolves to `undefined` if the agent does not answer. @param token replaces the agent's own token */
@@ -25,9 +20,25 @@ export async function askCluster<Q extends Question>(
   return clusterAnswer<Q>(await outcome.finally(() => closeSync(input)))
 }
 
-/** Runs a command of `probes.ts` in a new container. */
-export const probe = async (image: string, network: string, ...args: ProgramArguments): Promise<Answer> =>
-  answerOf('probes', await probeCommand(image, network, args).start({ input: hostTexts.probes }))
+/** Runs a probe in a new container. Resolves to `undefined` if Docker cannot start the container. */
+export async function probe<P extends Probe>(
+  container: { image: 'registry' | 'registrator'; network: string },
+  name: P,
+  args: ProbeArguments<P>,
+): Promise<ProbeAnswer<P> | undefined> {
+  const program = probeCommand(container.image, container.network, [name, JSON.stringify(args)])
+  return answerOf('probes', await program.start({ input: hostTexts.probes }))
+}
+
+/** The targets that do not accept a TCP connection from this host. */
+export async function closedTcpPorts<Target extends { address: string; port: number }>(
+  targets: readonly Target[],
+): Promise<Target[]> {
+  const wordFor = ({ address, port }: Target): string => `${address}/${port}/tcp`
+  const program = probeCommand('registry', 'host', ['closed-ports', ...targets.map(wordFor)])
+  const closed = linesOf(outputOf('probes', await program.start({ input: hostTexts.probes })) ?? '')
+  return targets.filter((target) => closed.includes(wordFor(target)))
+}
 
 /** The `registry` command, with the agent's token if there is one. */
 export const registryCommand = (agent: string, ...args: string[]): Command =>

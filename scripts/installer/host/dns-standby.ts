@@ -40,7 +40,13 @@ export async function beginStandby(
   const failure = await startStandby(host, images, rollbackImage, bridge !== '')
   if (failure !== undefined) return failure
   const answers = async (at: number, network = 'bridge'): Promise<boolean> =>
-    (await probe('registry', network, 'dns-answers', `${dnsBind}:${at}`, 'consul.service.consul', 'A', 1000, 3)).yes
+    (await probe({ image: 'registry', network }, 'dns-answers', {
+      server: `${dnsBind}:${at}`,
+      name: 'consul.service.consul',
+      type: 'A',
+      timeoutMs: 1000,
+      tries: 3,
+    })) === true
   const advice = 'check whether a firewall on this host blocks that port'
   if (!(await answers(port))) return `containers get no response from ${dnsBind}:${port}; ${advice}`
   if (bridge && !(await answers(networkPort, 'rollcall')))

@@ -13,7 +13,13 @@ export function hostNameServers({ dnsBind }: Installation): string[] {
 }
 
 export const answersDns = async (server: string, name = '.', network = 'host'): Promise<boolean> =>
-  !(await probe('registrator', network, 'dns-answers', server, name, 'NS', 1500, 2)).no
+  (await probe({ image: 'registrator', network }, 'dns-answers', {
+    server,
+    name,
+    type: 'NS',
+    timeoutMs: 1500,
+    tries: 2,
+  })) !== false
 
 /**
  * Releases up to 0.5.0 saved the host's first server of that day, or a public server. Their hosts have no volume host-dns, so this

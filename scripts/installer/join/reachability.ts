@@ -1,6 +1,6 @@
 /** Finds out that the cluster cannot reach this host, or that the internet can. */
 import { rmSync, writeFileSync } from 'node:fs'
-import { askCluster, probe } from '../host/agent.ts'
+import { askCluster, closedTcpPorts, probe } from '../host/agent.ts'
 import { removePlugin } from '../host/docker-plugin.ts'
 import { removeCommands } from '../host/host-commands.ts'
 import { hasDockerNetwork } from '../host/network-container.ts'
@@ -9,7 +9,6 @@ import { say } from '../host/terminal.ts'
 import { isInternetAddress, urlHost, withoutBrackets } from '../lib/addresses.ts'
 import { command, docker, showErrors } from '../lib/command.ts'
 import { fail } from '../lib/errors.ts'
-import { linesOf, wordsOf } from '../lib/text.ts'
 import { filesPort } from './hand-out.ts'
 import { isSecured, type JoinPlan } from './plan.ts'
 
@@ -31,11 +30,10 @@ export async function refuseBehindNat(plan: JoinPlan): Promise<void> {
   } = plan
   if (options.publicIp || host.setting('PUBLIC_IP') || plan.hasData || !seemsBehindNat(plan)) return
   const url = `http://${urlHost(member)}`
-  const [seen = '', leader = ''] = wordsOf(
-    (await probe('registry', 'host', 'translated-address', `${url}:${filesPort(host)}`, `${url}:8500`)).text,
-  )
+  const urls = { filesUrl: `${url}:${filesPort(host)}`, apiUrl: `${url}:8500` }
+  const { seen = '', leader } = (await probe({ image: 'registry', network: 'host' }, 'translated-address', urls)) ?? {}
   // A leader with a private address may be in this host's network.
-  if (isInternetAddress(seen) && (leader === '-' || isInternetAddress(leader)))
+  if (isInternetAddress(seen) && (leader === undefined || isInternetAddress(leader)))
     fail(
       `this host is behind NAT: its address is ${host.publicIp}, but ${member} sees it as ${seen}, so the cluster cannot connect to it. Nothing was started${options.joinToken && ', and the join token was not used'}. ${natRemedies}. If the members do have a route to ${host.publicIp}, add --public-ip ${host.publicIp}`,
     )
@@ -46,16 +44,10 @@ export async function sayClosedMemberPorts(plan: JoinPlan): Promise<void> {
   const { host, joinIp, members } = plan
   // A member with one unusual port has others, too.
   if (host.agent || /(\]|\.\d+):/.test(joinIp)) return
-  const targets = members.flatMap((member) =>
-    [8300, 8301, ...(isSecured(plan) ? [8501] : [])].map((port) => `${member}/${port}/tcp`),
-  )
-  const { text } = await probe('registry', 'host', 'closed-ports', ...targets)
-  if (!text) return
-  say(
-    `this host cannot reach ${linesOf(text)
-      .map((line) => line.replace('/', ' on port '))
-      .join(', ')}`,
-  )
+  const ports = [8300, 8301, ...(isSecured(plan) ? [8501] : [])]
+  const closed = await closedTcpPorts(members.flatMap((address) => ports.map((port) => ({ address, port }))))
+  if (closed.length === 0) return
+  say(`this host cannot reach ${closed.map(({ address, port }) => `${address} on port ${port}/tcp`).join(', ')}`)
   say(
     'if a member is running at that address, allow these ports and 8301/udp through the firewalls in both directions. If that cluster runs in the tunnel, add --tunnel. This host will keep trying to join',
   )

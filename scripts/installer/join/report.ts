@@ -106,15 +106,9 @@ async function testDns({ plan, cluster, isFirewalled }: JoinResult): Promise<voi
       .map(wordsOf)
       .find(([member, , status]) => status === 'alive' && member !== name) ?? []
   if (!other || !hasLeader || isFirewalled) return
-  const { yes, text } = await probe(
-    'registrator',
-    'bridge',
-    'resolve',
-    dnsBind,
-    `${other}.node.consul`,
-    familyOf(publicIp),
-  )
-  if (yes) say(`DNS works: a container on ${name} resolved ${other}.node.consul to ${text}`)
+  const query = { server: dnsBind, name: `${other}.node.consul`, family: familyOf(publicIp) }
+  const [address] = (await probe({ image: 'registrator', network: 'bridge' }, 'resolve', query)) ?? []
+  if (address) say(`DNS works: a container on ${name} resolved ${other}.node.consul to ${address}`)
   else
     say(
       `DNS test failed: a container on ${name} could not resolve ${other}.node.consul through ${dnsBind}; run "registry doctor" to find the cause`,

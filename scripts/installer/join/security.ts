@@ -6,7 +6,7 @@
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { isatty } from 'node:tty'
-import { probe } from '../host/agent.ts'
+import { closedTcpPorts } from '../host/agent.ts'
 import { hostNetworkOptions, inspect, showLog } from '../host/engine.ts'
 import type { Installation } from '../host/installation.ts'
 import { ask, canAsk, isForPlugin, print, printError, say, sayDetail } from '../host/terminal.ts'
@@ -131,8 +131,8 @@ async function presentJoinToken(plan: JoinPlan): Promise<void> {
     'host',
   ).start({ input: `${readJoinToken(plan)}\n` })
   if (ok) return sayDetail(`${member} accepted the join token for ${host.name}`)
-  const { text: closed } = await probe('registry', 'host', 'closed-ports', `${member}/8501/tcp`)
-  fail(all + (closed && '\nIf that cluster runs in the tunnel, add --tunnel to this command'))
+  const closed = await closedTcpPorts([{ address: member, port: 8501 }])
+  fail(all + (closed.length > 0 ? '\nIf that cluster runs in the tunnel, add --tunnel to this command' : ''))
 }
 
 export function readJoinToken({ host, options: { joinToken } }: JoinPlan): string {

@@ -167,14 +167,15 @@ async function requestAdmission(plan: TunnelPlan, subnet: string): Promise<Tunne
 
 /** A host is reachable if the member sees the host at one of its own addresses. @returns the endpoint */
 async function detectEndpoint(tunnel: Tunnel, member: string, port: string): Promise<string> {
-  const { yes, text } = await probe('registry', 'host', 'seen-address', `http://${member}:${port}/address`)
-  if (!yes)
+  const url = `http://${member}:${port}/address`
+  const seen = await probe({ image: 'registry', network: 'host' }, 'seen-address', { url })
+  if (!seen?.ok)
     fail(
-      `cannot reach TCP port ${port} on ${member}${text && ` (${text})`}. Run scripts/join.sh --hand-out on that host, which opens the port for an hour, and allow the port in the provider's firewall. That host must be in the tunnel`,
+      `cannot reach TCP port ${port} on ${member}${seen ? ` (${seen.error})` : ''}. Run scripts/join.sh --hand-out on that host, which opens the port for an hour, and allow the port in the provider's firewall. That host must be in the tunnel`,
     )
   if (tunnel.role !== 'enters' || tunnel.endpoint) return tunnel.endpoint
-  const endpoint = ownAddress(text)
-  if (!endpoint) say(`${member} sees this host at ${text}, which is not an address of this host`)
+  const endpoint = ownAddress(seen.address)
+  if (!endpoint) say(`${member} sees this host at ${seen.address}, which is not an address of this host`)
   return endpoint
 }
 
