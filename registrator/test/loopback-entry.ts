@@ -16,6 +16,8 @@ import { Cluster, Process } from '../../registry/test/processes/cluster.ts'
 import { flagsOf } from '../../scripts/installer/join/traefik.ts'
 import { freePort } from '../../test/free-port.ts'
 import { until } from '../../test/until.ts'
+import type { NameNetwork } from '../src/entry/certificates/name-target.ts'
+import { placeholderProvider, providerPort } from '../src/entry/certificates/placeholder-provider.ts'
 import { challengeRelay, relayPort } from '../src/entry/challenge-relay.ts'
 import { DeployedSites } from '../src/entry/deployed-sites.ts'
 import { fallbackPages, fallbackPort } from '../src/entry/fallback-pages.ts'
@@ -42,7 +44,13 @@ export class LoopbackEntry {
   readonly ports = {} as Record<(typeof portNames)[number], number>
   readonly #processes: Process[] = []
   readonly #servers: Server[] = []
+  /** How often the sidecar has looked for the zone of each name. */
+  readonly lookups = new Map<string, number>()
+  /** The sidecar's log, which has a line for each retry. */
+  readonly log: string[] = []
   #skippedTime: Millis = 0
+  #traefik: Process | undefined
+  #provider: Server | undefined
 
   async start(): Promise<void> {
     for (const name of portNames) this.ports[name] = await freePort()
@@ -98,10 +106,48 @@ export class LoopbackEntry {
     await fetch(`http://${loopback}:${this.ports.dnsManagement}/add-a`, { method: 'POST', body })
   }
 
+  /** The number of orders with this name that Pebble has refused. */
+  failedOrders(site: string): number {
+    const lines = this.#traefik?.output.split('\n') ?? []
+    return lines.filter((line) => line.includes('Unable to obtain ACME certificate') && line.includes(`"${site}"`))
+      .length
+  }
+
+  /** Replaces Traefik's HTTP provider, by default as a restart of the sidecar does. @returns the port */
+  startProvider(provider = this.#newProvider()): Promise<number> {
+    const port = (this.#provider?.address() as AddressInfo | undefined)?.port
+    this.#provider?.close().closeAllConnections()
+    this.#provider = provider
+    return this.listen(provider, port)
+  }
+
+  #newProvider(): Server {
+    return placeholderProvider({
+      client: this.client,
+      clock: this.clock,
+      log: (_, message) => void this.log.push(message),
+      proxy: { host: loopback, port: this.ports.https },
+      network: this.#network(),
+    })
+  }
+
+  /** Each zone has Pebble's DNS server. The host's resolver knows only that server, as if it had cached every site as missing. */
+  #network(): NameNetwork {
+    return {
+      nameServersOf: async (zone) => {
+        this.lookups.set(zone, (this.lookups.get(zone) ?? 0) + 1)
+        return zone.split('.').length === 2 ? ['ns.test'] : []
+      },
+      addressesOf: async (name) => (name === 'ns.test' ? [loopback] : []),
+      dnsPort: this.ports.dns,
+      httpPort: this.ports.http,
+    }
+  }
+
   /** @returns the port */
-  async listen(server: Server): Promise<number> {
+  async listen(server: Server, port = 0): Promise<number> {
     this.#servers.push(server)
-    await once(server.listen(0, loopback), 'listening')
+    await once(server.listen(port, loopback), 'listening')
     return (server.address() as AddressInfo).port
   }
 
@@ -153,6 +199,7 @@ export class LoopbackEntry {
     const replacements = {
       [`rollcall-entry:${relayPort}`]: `${loopback}:${await this.listen(challengeRelay(() => [proxy]))}`,
       [`rollcall-entry.rollcall-proxy.:${fallbackPort}`]: `${loopback}:${await this.listen(fallbackPages(this.sites))}`,
+      [`rollcall-entry.rollcall-proxy.:${providerPort}`]: `${loopback}:${await this.startProvider()}`,
       '127.0.0.1:8099': `${loopback}:${ports.ownChallenges}`,
       '=:80': `=${loopback}:${ports.http}`,
       '=:443': `=${loopback}:${ports.https}`,
@@ -166,10 +213,16 @@ export class LoopbackEntry {
       onLoopback(readFileSync(`${root}/compose/traefik-routes.yml`, 'utf8')),
     )
     const entry = { email: 'you@example.com', acmeServer: `https://${loopback}:${ports.acme}/dir`, dnsProvider: '' }
-    const options = '--global.checknewversion=false --log.nocolor=true'
+    // The default keys take many seconds on a busy machine.
+    const options =
+      '--global.checknewversion=false --log.nocolor=true --certificatesresolvers.letsencrypt.acme.keytype=EC256'
     const flags = flagsOf({ setting: () => options }, entry, `${cluster.host(1).address}:8500`).map(onLoopback)
     const program = execFileSync(`${root}/scripts/tools/peer-traefik.sh`, { encoding: 'utf8' }).trim()
-    this.#spawn(program, flags, { ENTRY_HTTPS: 'yes', ENTRY_WEBSECURE: 'yes', LEGO_CA_CERTIFICATES: 'acme.pem' })
+    this.#traefik = this.#spawn(program, flags, {
+      ENTRY_HTTPS: 'yes',
+      ENTRY_WEBSECURE: 'yes',
+      LEGO_CA_CERTIFICATES: 'acme.pem',
+    })
     const health = new ProxyHealth(proxy)
     await until('Traefik responds', () => health.check())
   }

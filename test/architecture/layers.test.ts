@@ -82,10 +82,12 @@ describe('layers of the registry', () => {
     assertNoImport('registry/src/lib/', (_from, to) => !['lib', 'io', ''].includes(moduleOf(to)))
   })
 
-  it('export only the client, shared definitions, formats, helpers and the model to other packages', () => {
+  it('export only the client, shared definitions, formats, certificates, helpers and the model to other packages', () => {
     const { exports } = JSON.parse(readFileSync(join(root, 'registry/package.json'), 'utf8'))
     assert.deepEqual(
-      Object.values<string>(exports).filter((path) => !/^\.\/src\/((client|api|formats|lib)\/|model\.ts$)/.test(path)),
+      Object.values<string>(exports).filter(
+        (path) => !/^\.\/src\/((client|api|certificates|formats|lib)\/|model\.ts$)/.test(path),
+      ),
       [],
     )
   })

@@ -1,4 +1,5 @@
 /** A real Traefik, and Debian's Pebble as its ACME server. */
+import assert from 'node:assert/strict'
 import { type ChildProcess, spawn } from 'node:child_process'
 import { mkdirSync, openSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
@@ -79,6 +80,13 @@ export class Pebble {
     this.#spawn('pebble', '-config', 'pebble.json', '-dnsserver', '127.0.0.1:8053')
     const curl = ['curl', '-fsS', '--noproxy', '*', '--cacert', `${folder}/acme.pem`, '-o', this.rootFile]
     await until('Pebble responds', () => behindSwitch(hosts, ...curl, `https://${address}:15000/roots/0`).code === 0)
+  }
+
+  /** Lets one name lead to another address than all other names. */
+  setRecord(host: string, target: string): void {
+    const curl = ['curl', '-fsS', '--noproxy', '*', '-d', JSON.stringify({ host, addresses: [target] })]
+    for (const action of ['clear-a', 'add-a'])
+      assert.equal(behindSwitch(this.#hosts, ...curl, `http://127.0.0.1:8055/${action}`).code, 0)
   }
 
   #spawn(program: string, ...args: string[]): ChildProcess {

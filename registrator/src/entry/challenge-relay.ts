@@ -12,6 +12,9 @@ import { type ProxyAddress, requestProxy } from './proxy-request.ts'
 export const relayPort = 8080
 const relayedHeader = { 'X-Rollcall-Relayed': 'yes' }
 
+/** The relay answers this challenge itself, so that an entry host can test where a name leads. */
+export const probe = { path: '/.well-known/acme-challenge/rollcall-probe', answer: 'rollcall-probe.entry' }
+
 const challengePath = /^\/\.well-known\/acme-challenge\/[\w-]{1,200}$/
 /** ACME servers wait ten seconds or longer. */
 const answerTimeout: Millis = 8_000
@@ -19,6 +22,7 @@ const retryDelay: Millis = 250
 
 export function challengeRelay(proxies: () => readonly ProxyAddress[]): Server {
   return createServer(async ({ method, url: path = '', headers }, response) => {
+    if (path === probe.path) return void response.end(probe.answer)
     const asked = method === 'GET' && challengePath.test(path) ? proxies() : []
     const isOver = () => response.writableEnded || response.destroyed
     const answers = asked.map((proxy) => keyAuthorization({ ...proxy, site: headers.host ?? '', path }, isOver))

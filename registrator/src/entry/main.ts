@@ -1,7 +1,8 @@
 /**
  * Traefik's sidecars, which `scripts/installer/join/entry-point.ts` starts (docs/reference/entry-point.md). Only the images include this program.
  *
- *   entry.mjs proxy                     answers for sites without a container, relays ACME challenges, checks the sites, and runs the entry hook
+ *   entry.mjs proxy                     answers for sites without a container, relays ACME challenges, repeats failed orders,
+ *                                       checks the sites, and runs the entry hook
  *   entry.mjs await-hook                in the container of `proxy`: fails if the first run of the hook fails
  *   entry.mjs try-hook                  in the container of `proxy`: runs the hook once, whichever host is active
  *   entry.mjs floating-ip ADDRESS       runs keepalived while this host's Traefik responds

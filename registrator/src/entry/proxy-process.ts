@@ -4,6 +4,8 @@ import { entryMeta, entryNotices, entryService, proxyContainer } from 'registry/
 import type { Millis } from 'registry/model'
 import { type Condition, NoticeDebouncer } from 'registry/notice-debouncer'
 import { roleOf } from './active-host.ts'
+import { hostNetwork } from './certificates/name-target.ts'
+import { placeholderProvider, providerPort } from './certificates/placeholder-provider.ts'
 import { challengeRelay, relayPort } from './challenge-relay.ts'
 import { type EntryContext, repeat, watchWait } from './context.ts'
 import { DeployedSites } from './deployed-sites.ts'
@@ -20,6 +22,7 @@ interface ProxySettings {
 }
 
 const ownProxy: ProxyAddress = { host: proxyContainer, port: 80 }
+const ownSecureProxy: ProxyAddress = { host: proxyContainer, port: 443 }
 const healthInterval: Millis = 1_000
 const reportInterval: Millis = 10_000
 const siteIntervals = { usual: 15_000, afterFailure: 3_000 }
@@ -32,7 +35,9 @@ const checkId = `service:${entryService}`
 export async function runProxyCompanion(context: EntryContext, settings: ProxySettings): Promise<void> {
   const companion = new ProxyCompanion(context, settings)
   challengeRelay(() => companion.proxies).listen(relayPort)
-  const sites = new DeployedSites(context.client, () => performance.now())
+  const clock = (): Millis => performance.now()
+  placeholderProvider({ ...context, clock, proxy: ownSecureProxy, network: hostNetwork }).listen(providerPort)
+  const sites = new DeployedSites(context.client, clock)
   fallbackPages(sites).listen(fallbackPort)
   void repeat(context, 'read the deployed sites', () => sites.refresh().then(() => siteIntervals.usual))
   // The loops may be waiting for a response or for the hook.
@@ -100,7 +105,11 @@ class ProxyCompanion {
   /** A site's failure is reported only after a second check has confirmed the failure. */
   async #checkSites(): Promise<Millis> {
     const { client } = this.#context
-    const ports = { host: ownProxy.host, http: ownProxy.port, https: this.#settings.hasHttps ? 443 : undefined }
+    const ports = {
+      host: ownProxy.host,
+      http: ownProxy.port,
+      https: this.#settings.hasHttps ? ownSecureProxy.port : undefined,
+    }
     const sites = this.#health.isUp ? await findSites(client) : []
     const found = (await Promise.all(sites.map((site) => checkSite(site, ports, Date.now())))).flat()
     this.#siteConditions = this.#debouncer.update(found, performance.now(), Date.now())

@@ -3,10 +3,11 @@ import type { X509Certificate } from 'node:crypto'
 import { text } from 'node:stream/consumers'
 import type { TLSSocket } from 'node:tls'
 import type { Client } from 'registry/client'
-import { entryNotices, siteCheckKey, siteName, sitesInTags } from 'registry/entry-point'
+import { entryNotices, retriedOrderFact, siteCheckKey, siteName, sitesInTags } from 'registry/entry-point'
 import type { Millis } from 'registry/model'
 import type { Condition } from 'registry/notice-debouncer'
 import { typedTruth } from 'registry/typed-values'
+import { isPlaceholder } from './certificates/placeholders.ts'
 import { missingRoutePage, unavailablePage } from './fallback-pages.ts'
 import { requestProxy } from './proxy-request.ts'
 import { routedServices } from './routed-services.ts'
@@ -63,11 +64,14 @@ export async function checkSite({ url, service, setting }: Site, proxy: ProxyPor
     const mayLackRoute = Number(headers['content-length']) === page?.length && (await text(response)) === page
     response.destroy()
     const reason = certificate && certificateFault(certificate, site, now)
+    const facts = certificate?.checkHost(site) && isPlaceholder(certificate) ? { [retriedOrderFact]: 'yes' } : {}
     const hasFailed = mayLackRoute || statusCode === 404 ? setting.startsWith('/') : statusCode >= 500
     return [
       ...(hasFailed ? [failure(`responds with status ${statusCode}`)] : []),
       ...(mayLackRoute && !hasFailed ? [{ ...about, kind: entryNotices.route }] : []),
-      ...(reason ? [{ ...about, kind: entryNotices.certificate, reason, gracePeriod: certificateGracePeriod }] : []),
+      ...(reason
+        ? [{ ...about, kind: entryNotices.certificate, reason, facts, gracePeriod: certificateGracePeriod }]
+        : []),
     ]
   } catch (error) {
     const { name, code = '' } = error as NodeJS.ErrnoException
@@ -85,7 +89,7 @@ export async function checkSite({ url, service, setting }: Site, proxy: ProxyPor
 
 /** Does not judge the issuer, which may be the user's own authority. */
 function certificateFault(certificate: X509Certificate, site: string, now: Millis): string | undefined {
-  if (!certificate.checkHost(site)) return 'has no certificate'
+  if (!certificate.checkHost(site) || isPlaceholder(certificate)) return 'has no certificate'
   const [start, end] = [Date.parse(certificate.validFrom), Date.parse(certificate.validTo)]
   if (end - now > (end - start) * lifetimeLeftMin) return undefined
   return `has a certificate that ${end < now ? 'expired' : 'expires'} on ${new Date(end).toISOString().slice(0, 10)}`

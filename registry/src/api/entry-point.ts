@@ -39,6 +39,9 @@ export const entryNotices = {
   hook: 'entry-hook',
 } as const
 
+/** A notice about a certificate has this fact if the entry host will order the certificate again by itself. */
+export const retriedOrderFact = 'retried'
+
 /** The key in a service's Meta with the path that is requested instead of the site's own path, or with `false`. */
 export const siteCheckKey = 'site_check'
 

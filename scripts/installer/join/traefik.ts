@@ -5,6 +5,7 @@
 import { hasImage, inspect, removeContainer, showLog } from '../host/engine.ts'
 import {
   changedSettings,
+  companionContainer,
   entryPath,
   proxyNetwork,
   removeEntryPoint,
@@ -114,6 +115,9 @@ export function flagsOf(
     if (hasRoutes) set('entrypoints.acme', 'address=127.0.0.1:8099')
     set('entrypoints.web.http.redirections.entrypoint', 'to=websecure', hasRoutes && 'priority=2000000000')
     set('entrypoints.websecure', 'address=:443', 'asdefault=true', 'http.tls.certresolver=letsencrypt', ...shared)
+    // Holds the retries of an order back until the site's name leads to an entry host. Traefik has only one HTTP provider.
+    if (hasRoutes && !dnsProvider && !/providers\.http/i.test(host.setting('TRAEFIK_OPTIONS')))
+      set('providers.http', `endpoint=http://${companionContainer}.${proxyNetwork}.:8082`, 'pollinterval=1s')
     const challenge = dnsProvider
       ? `dnschallenge.provider=${dnsProvider}`
       : `httpchallenge.entrypoint=${hasRoutes ? 'acme' : 'web'}`

@@ -171,14 +171,14 @@ export class EntryCluster extends DeployCluster {
   /** Runs the work under visitors. The work can wait until the visitors have had two seconds without a failed or slow request. */
   async withVisitors(
     work: (untilServed: () => Promise<unknown>) => Promise<void>,
-    { rate = 50, pathPrefix = '' } = {},
+    { rate = 50, pathPrefix = '', site = siteName } = {},
   ): Promise<Visit[]> {
     const file = join(dirname(this.hosts.disk('host1')), 'visits')
     const visitor = [
       process.execPath,
       `${root}/test/docker/host-loss/visitor.ts`,
       floatingAddress,
-      siteName,
+      site,
       this.pebble.rootFile,
       `${rate}`,
       pathPrefix,

@@ -6,6 +6,7 @@ import { certificateTests, settingTests, statusTests } from '../host-loss/entry-
 import { loseHost, outcomeText } from '../host-loss/faults.ts'
 import { firstSiteTests } from '../host-loss/first-sites.ts'
 import { followingPortTests } from '../host-loss/following-ports.ts'
+import { lateSiteTests } from '../host-loss/late-site.ts'
 import { privateSiteTests } from '../host-loss/private-site.ts'
 import { type HostName, skipAfterFailure, until } from '../hosts.ts'
 
@@ -33,6 +34,7 @@ describe('a site with three entry hosts', () => {
 
   describe('a site without a published port', () => privateSiteTests(cluster))
   describe('ports that follow their service', () => followingPortTests(cluster))
+  describe('a site whose name comes late', () => lateSiteTests(cluster))
   describe('certificates', () => certificateTests(cluster))
   describe('status', () => statusTests(cluster))
   describe('the entry hosts', () => settingTests(cluster))

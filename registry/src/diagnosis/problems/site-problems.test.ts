@@ -5,7 +5,7 @@ import { completed } from '../../../test/completed.ts'
 import { type Changes, exited, mounted, needs, reported } from '../../../test/reported-containers.ts'
 import { PageReader } from '../../../test/web/page-reader.ts'
 import { abandonedCheckId } from '../../api/abandoned-hosts.ts'
-import { entryNotices, entryService, floatingService, sitesInTags } from '../../api/entry-point.ts'
+import { entryNotices, entryService, floatingService, retriedOrderFact, sitesInTags } from '../../api/entry-point.ts'
 import { clusterStateSteps } from '../cluster-state.ts'
 import { clusterStatusSteps } from '../cluster-status.ts'
 import { whatIfSteps } from '../what-if.ts'
@@ -41,8 +41,8 @@ function blog(proxies: string[], holders?: string[]) {
     titles: () => status().Problems.map(({ Title }) => Title.replace(/ \(.*/, '')),
     first: () =>
       status().Problems.map(({ Title, Detail, Next }) => `${Title}. ${Detail} ${Next.Node}$ ${Next.Command}`)[0] ?? '',
-    notice(node: string, kind: string, subject = '', reason = '') {
-      const notices = [{ kind, subject, reason, service: '', since: 1_000, facts: {} }]
+    notice(node: string, kind: string, subject = '', reason = '', facts = {}) {
+      const notices = [{ kind, subject, reason, service: '', since: 1_000, facts }]
       reader.node.apply({ type: 'notices.set', node, source: 'program/entry', notices })
       if (node === 'golden') Object.assign(reader.api, { notices: { own: () => notices } })
     },
@@ -114,6 +114,12 @@ describe('a site', () => {
       assert.doesNotMatch(status().Headline, /down/)
       matchSnapshot(first())
     }
+  })
+
+  it('needs no command for a certificate that the entry host will order again', () => {
+    const { notice, first } = blog(['golden', 'host2'])
+    notice('host2', entryNotices.certificate, site, 'has no certificate', { [retriedOrderFact]: 'yes' })
+    matchSnapshot(first())
   })
 
   it('is at risk while two hosts hold the floating address', () =>

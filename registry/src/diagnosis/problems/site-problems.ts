@@ -1,6 +1,13 @@
 /** What the visitors of the websites see, with the cause and the way back. These problems come before all others. */
 import { isStarting } from '../../api/container-meta.ts'
-import { entryMeta, entryNotices, entryService, floatingService, proxyContainer } from '../../api/entry-point.ts'
+import {
+  entryMeta,
+  entryNotices,
+  entryService,
+  floatingService,
+  proxyContainer,
+  retriedOrderFact,
+} from '../../api/entry-point.ts'
 import type { Notice } from '../../api/notices.ts'
 import { count, shortened } from '../../lib/counts.ts'
 import type { ClusterState, HostState } from '../cluster-state.ts'
@@ -158,11 +165,23 @@ function certificateProblem(site: Site, proxies: readonly HostState[]): Problem 
   const hosts = proxies.filter((host) => noticeOn(host, entryNotices.certificate, name))
   const [first] = hosts
   if (first === undefined) return undefined
-  const { reason, since } = noticeOn(first, entryNotices.certificate, name) as Notice
-  return {
-    ...{ id: `site-certificate/${name}`, topic: 'services', tone: 'bad', since },
+  const { reason, since, facts } = noticeOn(first, entryNotices.certificate, name) as Notice
+  const problem = {
+    id: `site-certificate/${name}`,
+    topic: 'services',
+    tone: 'bad',
+    since,
     affectedProjects: projectsOf([site]),
     title: `${name} ${reason} on ${hostNames(hosts)}`,
+  } as const
+  if (facts[retriedOrderFact])
+    return {
+      ...problem,
+      detail: phrase`Browsers require the certificate. Point the domain to an entry host, and open port 80 of every entry host. The certificate then arrives within five minutes. If it does not, Traefik's log has the reason, and ${code(`docker restart ${entryService}`)} orders the certificate again at once.`,
+      next: stepOn(first, `docker logs --tail 20 ${proxyContainer}`),
+    }
+  return {
+    ...problem,
     detail: phrase`Traefik cannot obtain or renew the certificate, which browsers require. Check that the domain leads to a proxy, and that port 80 of every proxy is reachable from the other hosts. ${code(`docker logs ${proxyContainer}`)} has the reason. Traefik orders the certificate again when it restarts.`,
     next: stepOn(first, `docker restart ${proxyContainer}`),
   }

@@ -13,6 +13,8 @@ a site names the proxy through which it fails, or which lacks its certificate or
   - blog.example.com fails through the proxy on host2. The site responds with status 504. It works through golden. host2$ docker logs --tail 20 rollcall-traefik
   - blog.example.com has no certificate on host2. Traefik cannot obtain or renew the certificate, which browsers require. Check that the domain leads to a proxy, and that port 80 of every proxy is reachable from the other hosts. docker logs rollcall-traefik has the reason. Traefik orders the certificate again when it restarts. host2$ docker restart rollcall-traefik
   - The entry hook fails on host2. The hook exited with status 1, so the address of the sites may lead to a failed host. Correct the hook, then run scripts/join.sh --entry-hook FILE on each entry host. host2$ docker logs --tail 20 rollcall-entry
+a site needs no command for a certificate that the entry host will order again:
+  - blog.example.com has no certificate on host2. Browsers require the certificate. Point the domain to an entry host, and open port 80 of every entry host. The certificate then arrives within five minutes. If it does not, Traefik's log has the reason, and docker restart rollcall-entry orders the certificate again at once. host2$ docker logs --tail 20 rollcall-traefik
 a site is at risk while two hosts hold the floating address:
   - golden and host2 hold the floating address 10.0.0.50 at the same time. Visitors' connections may break. Allow VRRP (IP protocol 112) between these hosts in the firewall of each host. golden$ ufw allow proto vrrp from 10.0.0.2
 a site comes first in what-if:
