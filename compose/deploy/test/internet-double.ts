@@ -19,19 +19,26 @@ const [publicAuthority, privateAuthority] = await Promise.all(
   [1, 2].map(() => createCertificateAuthority({ days: 1000, now: longAgo })),
 )
 
-export type CertificateKind = 'valid' | 'default' | 'other-name' | 'expired' | 'untrusted'
+export type CertificateKind = 'valid' | 'default' | 'placeholder' | 'other-name' | 'expired' | 'untrusted'
+const commonNames: Partial<Record<CertificateKind, string>> = {
+  default: 'TRAEFIK DEFAULT CERT',
+  placeholder: 'No certificate yet',
+}
 
 export async function credentials(kind: CertificateKind, name: string): Promise<https.ServerOptions> {
   const key = newPrivateKey()
-  const cert = await issueCertificate((['default', 'untrusted'].includes(kind) ? privateAuthority : publicAuthority)!, {
-    key,
-    commonName: kind === 'default' ? 'TRAEFIK DEFAULT CERT' : 'server',
-    dnsNames: [['default', 'other-name'].includes(kind) ? 'other.test' : name],
-    addresses: [],
-    usages: ['server'],
-    days: 10,
-    now: kind === 'expired' ? longAgo : Date.now(),
-  })
+  const cert = await issueCertificate(
+    (['default', 'placeholder', 'untrusted'].includes(kind) ? privateAuthority : publicAuthority)!,
+    {
+      key,
+      commonName: commonNames[kind] ?? 'server',
+      dnsNames: [['default', 'other-name'].includes(kind) ? 'other.test' : name],
+      addresses: [],
+      usages: ['server'],
+      days: 10,
+      now: kind === 'expired' ? longAgo : Date.now(),
+    },
+  )
   return { key, cert }
 }
 

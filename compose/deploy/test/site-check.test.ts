@@ -128,6 +128,11 @@ describe('the check of a new site', () => {
     matchSnapshot(await up())
   })
 
+  it("does not take the entry host's placeholder for the certificate of a private authority", async () => {
+    await serve(entry, 'placeholder')
+    assertMentions(await up(), 'The certificate has not arrived yet')
+  })
+
   it('waits for the route and for the application', async () => {
     const answers = [answer(404, '404 page not found\n'), answer(503), answer(502), answer(200)]
     await serve(entry, 'valid', (request, response) => answers.shift()!(request, response))

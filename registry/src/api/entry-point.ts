@@ -39,6 +39,12 @@ export const entryNotices = {
   hook: 'entry-hook',
 } as const
 
+/** The common names of the certificates that an entry host presents for a name without a certificate. */
+export const defaultCertificateNames = { traefik: 'TRAEFIK DEFAULT CERT', placeholder: 'No certificate yet' } as const
+
+export const isDefaultCertificate = ({ subject }: { subject: string }): boolean =>
+  Object.values(defaultCertificateNames).some((name) => subject === `CN=${name}`)
+
 /** A notice about a certificate has this fact if the entry host will order the certificate again by itself. */
 export const retriedOrderFact = 'retried'
 

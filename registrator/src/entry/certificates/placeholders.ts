@@ -8,6 +8,7 @@ import type { X509Certificate } from 'node:crypto'
 import { once } from 'node:events'
 import { connect } from 'node:tls'
 import { createCertificateAuthority, issueCertificate, newPrivateKey } from 'registry/certificate-authority'
+import { defaultCertificateNames, isDefaultCertificate } from 'registry/entry-point'
 import type { Millis } from 'registry/model'
 import type { ProxyAddress } from '../proxy-request.ts'
 
@@ -20,8 +21,7 @@ export interface Placeholder {
 /** `unknown`: the handshake has failed, or the user has set a default certificate, which a placeholder must not replace. */
 export type ServedCertificate = 'real' | 'placeholder' | 'none' | 'unknown'
 
-const commonName = 'No certificate yet'
-const traefikSubject = 'CN=TRAEFIK DEFAULT CERT'
+const commonName = defaultCertificateNames.placeholder
 const days = 3_650
 const handshakeTimeout: Millis = 3_000
 
@@ -43,7 +43,7 @@ export async function servedCertificate({ host, port }: ProxyAddress, name: stri
     const certificate = socket.getPeerX509Certificate()
     if (certificate === undefined) return 'unknown'
     if (certificate.checkHost(name)) return isPlaceholder(certificate) ? 'placeholder' : 'real'
-    return isPlaceholder(certificate) || certificate.subject === traefikSubject ? 'none' : 'unknown'
+    return isDefaultCertificate(certificate) ? 'none' : 'unknown'
   } catch {
     return 'unknown'
   } finally {

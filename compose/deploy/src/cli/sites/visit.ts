@@ -5,6 +5,7 @@ import { isIP, type Socket } from 'node:net'
 import { addAbortSignal } from 'node:stream'
 import { text } from 'node:stream/consumers'
 import { connect as connectTls, type TLSSocket } from 'node:tls'
+import { isDefaultCertificate } from 'registry/entry-point'
 import type { VisitorNetwork } from '../../engine/visitor-network.ts'
 
 export interface ClosedPort {
@@ -112,9 +113,9 @@ async function startTls(socket: Socket, name: string, signal: AbortSignal): Prom
 function certificateOf(socket: TLSSocket, name: string): Certificate | undefined {
   const certificate = socket.getPeerX509Certificate()
   if (certificate === undefined) return undefined
-  const { fingerprint256: fingerprint, subject, validTo } = certificate
+  const { fingerprint256: fingerprint, validTo } = certificate
   if (socket.authorized) return { state: 'valid', fingerprint }
-  if (subject === 'CN=TRAEFIK DEFAULT CERT') return { state: 'default', fingerprint }
+  if (isDefaultCertificate(certificate)) return { state: 'default', fingerprint }
   if (!(isIP(name) ? certificate.checkIP(name) : certificate.checkHost(name)))
     return { state: 'other-name', fingerprint }
   return { state: Date.parse(validTo) < Date.now() ? 'expired' : 'untrusted', fingerprint }
