@@ -10,7 +10,7 @@
 
 source scripts/tools/debian.sh
 
-deployment_tests='test/docker/(gate/(journey|upgrade)|(gate|long)/(backups|deploy|failover|host-loss|jobs|laptop|nat|protected-|recipes))'
+deployment_tests='test/docker/(gate/(first-user|journey|upgrade)|(gate|long)/(backups|deploy|failover|host-loss|jobs|laptop|nat|protected-|recipes))'
 
 node_requirements() {
   local install=$1
