@@ -12,8 +12,8 @@ import { during } from '../../engine/activities.ts'
 import type { VisitorNetwork } from '../../engine/visitor-network.ts'
 import { testEntryPorts } from './entry-ports.ts'
 import type { HostOptions } from './host-options.ts'
-import { findRelease } from './host-release.ts'
-import { installRelease, pullIfMissing, shareImages } from './image-copies.ts'
+import { findRelease } from './ssh/host-release.ts'
+import { installRelease, pullIfMissing, shareImages } from './ssh/image-copies.ts'
 import { unshownToken } from './operator-token.ts'
 import {
   examineServers,

@@ -6,7 +6,7 @@ import { assertMentions } from '../../../../../test/mentions.ts'
 import { matchSnapshot } from '../../../../../test/snapshot.ts'
 import { chooseEntrySettings } from './entry-choice.ts'
 import { parseHostOptions } from './host-options.ts'
-import { needlessLayerFiles } from './image-copies.ts'
+import { needlessLayerFiles } from './ssh/image-copies.ts'
 import { parseServerAddress, type Server } from './servers.ts'
 import { planSetup, type SetupRequest, sizeNote } from './setup-plan.ts'
 
