@@ -24,7 +24,7 @@ import type { ProjectModel } from '../projects/project-planner.ts'
 import { containersOf } from '../projects/project-state.ts'
 import { inspectProject } from '../relocation/original.ts'
 import { captureService, fingerprintOf, keepImages } from './capture.ts'
-import { copiesIn, pruneRevisions, spreadRevisions } from './revision-copies.ts'
+import { copiesIn, dropMissingCopies, pruneRevisions, spreadRevisions } from './revision-copies.ts'
 
 export type ProjectWithRevisions = ProjectWithFiles & { revisions: ProjectRevisions }
 
@@ -168,12 +168,14 @@ export class ProjectRevisions {
   }
 
   /** Copies the revisions after a move, or after a change of the hosts. */
-  async follow(): Promise<void> {
+  async follow({ verifiesCopies = false } = {}): Promise<void> {
     const list = await this.#list()
     if (list.revisions.length === 0) return
+    const stored = JSON.stringify(list)
+    if (verifiesCopies) await dropMissingCopies(this.#resources, this.#deployment, list)
     const originals = await inspectProject(this.#resources, this.#deployment.state)
     await keepImages(originals.filter(({ summary }) => !this.#formerIds.includes(summary.Id)))
-    await this.#save(list, copiesIn(list), JSON.stringify(list))
+    await this.#save(list, copiesIn(list), stored)
   }
 
   async #store(list: RevisionList, by: string): Promise<void> {

@@ -53,6 +53,20 @@ export async function spreadRevisions(
   }
 }
 
+/** Drops the hosts that lack their copies from the entries. A new host may have the name of a lost host. Never fails. */
+export async function dropMissingCopies(
+  { hosts }: Resources,
+  deployment: LockedProject,
+  list: RevisionList,
+): Promise<void> {
+  const reachable = await hosts.reachable()
+  const entries = list.revisions.flatMap(({ services }) => Object.values(services))
+  for (const [hash, copies] of Map.groupBy(entries, ({ hash }) => hash))
+    for (const host of reachable.filter(({ name }) => copies.some((entry) => entry.hosts.includes(name))))
+      if (!(await deployment.revisionFiles.has(host, hash).catch(() => true)))
+        for (const entry of copies) entry.hosts = entry.hosts.filter((name) => name !== host.name)
+}
+
 /** Includes the recorded containers of unreachable hosts. */
 const hostsOfService = ({ record }: ProjectState, service: string): string[] =>
   record.containers.flatMap(({ host, Labels }) => (composeIdentity(Labels)?.service === service ? host : []))

@@ -107,6 +107,10 @@ export class RevisionFiles {
     )
   }
 
+  async has(host: Host, hash: string): Promise<boolean> {
+    return (await this.#disks.of(host).call('readRevision', this.#project, hash)) !== null
+  }
+
   prune(host: Host, keptHashes: readonly string[]): Promise<void> {
     return this.#disks.of(host).call('pruneRevisions', this.#project, keptHashes)
   }
