@@ -25,6 +25,7 @@ fact route ip -o route show default
 fact listeners ss -Hlntup
 holds tunnel ip link show dev rollcall
 holds ufw grep ^ENABLED=yes /etc/ufw/ufw.conf
+holds rejecting-rules grep -e '^-A INPUT -j REJECT' /etc/iptables/rules.v4
 # After an interrupted installation, the package is only unpacked.
 if [[ $(dpkg --audit 2>/dev/null) != *' docker.io '* ]] || docker version &>/dev/null; then holds docker command -v docker; fi
 if output=$(docker version --format '{{.Server.Arch}}' 2>&1); then fact architecture tail -n 1 <<<"$output"; else fact docker-error echo "$output"; fi

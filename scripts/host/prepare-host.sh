@@ -3,9 +3,6 @@
 #
 #   docker | compose           installs Docker with Compose and Buildx, or only Compose, on Debian or Ubuntu. Prints a line that
 #                              starts with "waiting: " when cloud-init or another program delays apt
-#   ufw [PORT...]              lets containers reach this host, and opens the ports to everyone
-#   allow|delete PORT PEER...  adds or deletes the rules of ufw for other hosts. PORT is the port of WireGuard
-#   vrrp PEER...               lets other entry hosts send VRRP packets
 #   switch-over CONTAINERS PROCESSES traefik|https bash JOIN_SCRIPT ARGUMENT...
 #                              stops a site, and adds Traefik or HTTPS. After a failure, removes that part and starts the site again
 set -euo pipefail
@@ -41,27 +38,6 @@ case $1 in
     fi
     apt_get "$apt_log" $wait_minutes install --no-install-recommends --no-remove --no-upgrade "${packages[@]}" || fail_with_apt "${packages[@]}"
     [[ $1 == compose ]] || systemctl enable --now docker
-    ;;
-  ufw)
-    for each in docker0 br-+ rollcall+; do ufw allow in on $each comment Rollcall; done
-    for each in "${@:2}"; do ufw allow "$each" comment Rollcall; done
-    ;;
-  allow | delete)
-    for peer in "${@:3}"; do
-      for each in 8300:8302,8500,8501/tcp "8301,8302,$2/udp"; do
-        # shellcheck disable=SC2086
-        ufw ${1#allow} allow proto "${each#*/}" from "$peer" to any port "${each%/*}" comment Rollcall
-      done
-      [[ $1 == allow ]] || { sed -i "/^-A ufw-before-input -p 112 -s $peer -j ACCEPT\$/d" /etc/ufw/before.rules && iptables -D ufw-before-input -p 112 -s "$peer" -j ACCEPT; } || true
-    done
-    ;;
-  vrrp)
-    # Before 0.36.2, the ufw command does not know this protocol.
-    for peer in "${@:2}"; do
-      rule=(ufw-before-input -p 112 -s "$peer" -j ACCEPT)
-      grep -qxFe "-A ${rule[*]}" /etc/ufw/before.rules || sed -i "0,/^-A ufw-before-input /s//-A ${rule[*]}\n&/" /etc/ufw/before.rules
-      iptables -C "${rule[@]}" 2>/dev/null || iptables -I "${rule[@]}"
-    done
     ;;
   switch-over)
     read -ra containers <<<"$2"

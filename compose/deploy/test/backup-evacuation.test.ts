@@ -1,26 +1,15 @@
 /** What `host remove` does with the repositories of the leaving host. The shell scripts run for real, on the directories of the bench. */
 import assert from 'node:assert/strict'
 import fs from 'node:fs'
-import { Command } from 'rollcall-installer/lib/command'
-import { Machine } from 'rollcall-installer/remote/machine'
 import { assertMentions } from '../../../test/mentions.ts'
 import { evacuateBackups } from '../src/cli/installation/backup-evacuation.ts'
 import { keepForOf } from '../src/recovery/upkeep/project-retention.ts'
 import { put } from './file-site.ts'
+import { backupDiskAt } from './hosts/backup-disk.ts'
 import { arrivalsOn, hostsWithRepository, repositoryOn } from './passed-histories.ts'
 import { ProjectBench } from './project-bench.ts'
 
 const day = 86_400_000
-
-/** Runs the script of `docker run -v DIRECTORY:/work … -ec SCRIPT` in that directory below `root`. */
-function machineAt(root: string): Machine {
-  const spawn = ({ words }: Command) => {
-    const directory = root + words[words.indexOf('-v') + 1]!.replace(':/work', '')
-    fs.mkdirSync(directory, { recursive: true })
-    return new Command(['env', '-C', directory, 'sh', ...words.slice(words.indexOf('-ec'))]).spawn({ input: '' })
-  }
-  return Object.assign(new Machine(''), { spawn })
-}
 
 describe('the backups of a host that is removed', () => {
   let bench: ProjectBench
@@ -43,7 +32,7 @@ describe('the backups of a host that is removed', () => {
   afterEach(() => bench.close())
 
   async function evacuate(others = ['host2', 'host3']): Promise<void> {
-    const shellOf = (name: string) => ({ name, machine: machineAt(bench.rootOf(name)) })
+    const shellOf = (name: string) => ({ name, machine: { backups: backupDiskAt(bench.rootOf(name)) } })
     await bench.expect('drain host1')
     let failure: unknown
     await bench.runCommand(async (_cluster, _args, resources) => {

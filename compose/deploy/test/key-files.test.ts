@@ -11,7 +11,7 @@ import { accessTo } from '../src/cli/access/host-access.ts'
 import { rememberKeyFiles, takeKeyFiles, useKeyFiles } from '../src/cli/access/key-files.ts'
 import { Logins } from '../src/cli/access/logins.ts'
 import { readSettings, writeSettings } from '../src/cli/access/settings.ts'
-import { machineAt } from '../src/cli/installation/servers.ts'
+import { machineAt } from '../src/cli/installation/ssh/system-laptop.ts'
 import { echo, type SshBench, useSsh } from './ssh-bench.ts'
 
 describe('ssh key files', () => {

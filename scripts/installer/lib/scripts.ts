@@ -6,6 +6,7 @@ const read = (name: string): string => readFileSync(new URL(`../../host/${name}`
 export const hostTexts = {
   cluster: read('cluster.ts'),
   examine: read('examine-host.sh'),
+  firewall: read('firewall.sh'),
   localEngine: read('local-engine.sh'),
   prepare: read('apt.sh') + read('prepare-host.sh'),
   probes: read('probes.ts'),

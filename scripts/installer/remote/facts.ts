@@ -34,7 +34,8 @@ export interface HostFacts {
   isAgentRunning: boolean
   cluster: string
   hasTunnel: boolean
-  hasUfw: boolean
+  /** A firewall that `init` can open. `iptables` stands for saved rules that end by rejecting everything. */
+  firewall: 'ufw' | 'iptables' | ''
   addresses: InterfaceAddress[]
   /** The host's end of the SSH connection. */
   sshAddress: string
@@ -123,7 +124,7 @@ export async function examine(machine: Machine): Promise<ExaminedHost> {
     isAgentRunning: is('running'),
     cluster: fact('cluster'),
     hasTunnel: is('tunnel'),
-    hasUfw: is('ufw'),
+    firewall: is('ufw') ? 'ufw' : is('rejecting-rules') ? 'iptables' : '',
     addresses: linesOf(fact('addresses')).map(parseInterfaceAddress).filter(isOuterInterface),
     sshAddress: sshAddresses.get(machine) ?? '',
     defaultDevice: routeField(fact('route'), 'dev'),

@@ -34,12 +34,31 @@ import { table } from './tables.ts'
 const alive = 1
 const leaderTimeout = 10_000
 
-/** @param cluster includes the abandoned hosts. @param advises false within `host remove` and `host replace`, which take the next steps */
-export async function abandon(cluster: Cluster, args: string[], open = resourcesOf, advises = true): Promise<number> {
+export interface Abandonment {
+  name: string
+  isConfirmed: boolean
+  /** Restores the backups, and recreates the containers on other hosts. */
+  restores: boolean
+  /** False within `host remove` and `host replace`, which take the next steps. */
+  advises: boolean
+}
+
+/** @param cluster includes the abandoned hosts */
+export async function abandon(cluster: Cluster, args: string[], open = resourcesOf): Promise<number> {
   const { name, isConfirmed } = parseHostArguments('abandon', args, ['yes', 'restore'])
+  const restores = args.includes('--restore')
+  const { lacksServices } = await abandonHost(cluster, { name, isConfirmed, restores, advises: true }, open)
+  return Number(lacksServices)
+}
+
+/** @returns whether a restore has left services without a container */
+export async function abandonHost(
+  cluster: Cluster,
+  { name, isConfirmed, restores, advises }: Abandonment,
+  open: typeof resourcesOf,
+): Promise<{ lacksServices: boolean }> {
   const { registry, log } = cluster
   const abandoned = await markedHosts(registry, 'abandoned')
-  const restores = args.includes('--restore')
   if (restores && !abandoned.has(name)) {
     await requireGone(cluster, name)
     const members = new Hosts(cluster.hosts.all.filter((each) => !abandoned.has(each.name)))
@@ -138,7 +157,7 @@ export async function abandon(cluster: Cluster, args: string[], open = resources
   hosts.close()
   await adviseDeployment(resources, affected)
   if (advises && isMember) print(`To remove its vote from the cluster, run "docker rollcall host remove ${name}".`)
-  return Number(recreates && affected.length > 0)
+  return { lacksServices: recreates && affected.length > 0 }
 }
 
 type LostData = ReturnType<typeof dataOnHost>

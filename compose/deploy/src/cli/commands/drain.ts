@@ -29,12 +29,16 @@ interface Outcome {
 /** Exits with status 0 if the host is empty, 3 if containers or data have to stay, and 1 after a failure. */
 export async function drain(cluster: Cluster, args: string[], resources = resourcesOf(cluster)): Promise<number> {
   const { name } = parseHostArguments('drain', args)
-  const host = hostNamed(cluster, name)
-  await markHost(cluster.registry, name, 'drained')
-  cluster.log(`${name} is drained, and gets no new containers.`)
+  return (await drainHost(resources, name)) === 'empty' ? 0 : 3
+}
+
+export async function drainHost(resources: Resources, name: string): Promise<'empty' | 'has-leftovers'> {
+  const host = hostNamed(resources, name)
+  await markHost(resources.registry, name, 'drained')
+  resources.log(`${name} is drained, and gets no new containers.`)
   const everywhere = await resources.inventory.containers()
   const containers = everywhere.filter((each) => each.host === host)
-  const failure = cluster.hosts.failureOf(host)
+  const failure = resources.hosts.failureOf(host)
   if (failure !== undefined) {
     throw new Refusal(
       `cannot move containers: ${failure.message}. Run the command again when ${name} is back. ${abandonAdvice(name)}`,
@@ -46,7 +50,7 @@ export async function drain(cluster: Cluster, args: string[], resources = resour
     Object.values(backups).some(({ receiver }) => receiver?.name === name) ? project : [],
   )
   if (senders.length > 0)
-    cluster.log(
+    resources.log(
       `${name} keeps the backups of ${listOf(senders)} that it has received until another host has them. If there is such a host, it gets the new backups, and the earlier backups after an hour or at "docker rollcall protect".`,
     )
   const owners = [...records].flatMap(([project, { failovers = {} }]) =>
@@ -83,7 +87,7 @@ export async function drain(cluster: Cluster, args: string[], resources = resour
   for (const project of [...deployed].sort()) {
     const fail = (error: unknown): void => {
       outcome.hasFailed = true
-      cluster.log(`Error: cannot drain project ${project}: ${messageOf(error)}`)
+      resources.log(`Error: cannot drain project ${project}: ${messageOf(error)}`)
     }
     for (const [unit, { owner, standby, members }] of Object.entries(new Map(records).get(project)?.failovers ?? {}))
       if (members && owner === name && standby !== '' && (unit === dataUnit || isRunning(project, unit)))
@@ -97,9 +101,9 @@ export async function drain(cluster: Cluster, args: string[], resources = resour
   const lines = outcome.leftovers.map(({ subject, reason, advice }) => `  ${subject}: ${reason}\n    ${advice}`)
   if (lines.length > 0) print(`Staying on ${name}:\n${lines.join('\n')}`)
   if (outcome.hasFailed) throw new Refusal(`some containers are still on ${name}. Run the command again to continue.`)
-  if (lines.length > 0) return 3
+  if (lines.length > 0) return 'has-leftovers'
   print(`Nothing is left on ${name}. To use the host again, run "docker rollcall undrain ${name}".`)
-  return 0
+  return 'empty'
 }
 
 async function drainProject(resources: Resources, project: string, host: Host, outcome: Outcome): Promise<void> {

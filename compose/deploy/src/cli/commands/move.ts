@@ -21,7 +21,7 @@ import { obstacleInState } from '../../operations/relocation/drain-plan.ts'
 import { inspectProject, type Original } from '../../operations/relocation/original.ts'
 import { relocate } from '../../operations/relocation/relocate.ts'
 import { checkMove } from '../../operations/relocation/suitability.ts'
-import { resourcesOf } from '../../resources/resources.ts'
+import { type Resources, resourcesOf } from '../../resources/resources.ts'
 import { parseOperands, UsageError } from '../command-line.ts'
 import { confirm } from '../confirmation.ts'
 import { deferInterruption } from '../interruption.ts'
@@ -39,10 +39,18 @@ export async function move(cluster: Cluster, args: string[], resources = resourc
   const [project = '', service = '', target = ''] = operands
   if (operands.length !== 3 || operands.includes(''))
     throw new UsageError('move requires a project, a service and a host')
+  await moveTo(resources, { project, service, target, isConfirmed: flags.has('yes') })
+  return 0
+}
+
+export async function moveTo(
+  resources: Resources,
+  { project, service, target, isConfirmed }: { project: string; service: string; target: string; isConfirmed: boolean },
+): Promise<void> {
   const deployment = await beginDeployment(resources, project, { resumesMove: true })
   const disks = new HostSessions((host) => HostDisk.of(host, `rollcall-move-${project}`, 'host'))
   const diskOf = (host: Host): HostDisk => disks.of(host)
-  const interruption = deferInterruption('move', cluster.log, () => deployment.state.record.move === undefined)
+  const interruption = deferInterruption('move', resources.log, () => deployment.state.record.move === undefined)
   const context: MoveContext = { resources, deployment, diskOf, signal: interruption.signal }
   const approve: Order['approve'] = async (lines, conflicts, originals) => {
     const services = listOf(originals.map(({ identity }) => identity.service))
@@ -50,7 +58,7 @@ export async function move(cluster: Cluster, args: string[], resources = resourc
       throw new Refusal([`cannot move ${services} to ${target}:`, ...union(conflicts)].join('\n  - '))
     const sentences = lines.map((line) => line.replace(/^(the)\b/, 'The'))
     print([`Moving ${services} of project ${project} to ${target}:`, ...sentences].join('\n  - '))
-    await confirm('Continue?', flags.has('yes'))
+    await confirm('Continue?', isConfirmed)
     deployment.history.describe('move')
     for (const { identity, details } of originals)
       await deployment.history.attempt(identity.service, details.Config.Image, details.Image, target)
@@ -59,15 +67,14 @@ export async function move(cluster: Cluster, args: string[], resources = resourc
     const unfinished = deployment.state.record.move
     if (unfinished !== undefined) {
       if (unfinished.service !== service || unfinished.target !== target) throw unfinishedMove(project, unfinished)
-      cluster.log(`Resuming the move of ${service} from ${unfinished.source} to ${target}`)
+      resources.log(`Resuming the move of ${service} from ${unfinished.source} to ${target}`)
       deployment.history.describe('move')
       const mover = new Mover(context, unfinished)
-      if ((await settle(context, unfinished, mover, mover.resume())) === 'moved') return 0
+      if ((await settle(context, unfinished, mover, mover.resume())) === 'moved') return
       await deployment.observe()
       interruption.signal.throwIfAborted()
     }
     await moveService(context, { service, target, approve })
-    return 0
   } catch (error) {
     deployment.history.fail(messageOf(error))
     throw error

@@ -3,46 +3,38 @@
  * receiver. The rest travels as a tar archive through this machine, which needs neither a password nor a certain release, and keeps the
  * times of arrival. The leaving host keeps its copy of those repositories.
  */
-import { posix } from 'node:path'
-import { type Command, docker, pipeFrom } from 'rollcall-installer/lib/command'
 import { fail } from 'rollcall-installer/lib/errors'
-import { linesOf } from 'rollcall-installer/lib/text'
 import { inParallel } from 'rollcall-installer/lib/waiting'
-import { copiedRepository } from '../../model/backups/copied-repository.ts'
-import { dataSetNamed, recoveryDirectory, repositoriesDirectory } from '../../model/backups/recovery-plan.ts'
+import { dataSetNamed, repositoriesDirectory } from '../../model/backups/recovery-plan.ts'
 import { messageOf } from '../../model/errors.ts'
-import { isProjectName, projectsDirectory } from '../../model/host-paths.ts'
+import { isProjectName } from '../../model/host-paths.ts'
 import { dataOnHost } from '../../model/recorded-data.ts'
 import { RecoveryHosts } from '../../resources/backups/recovery-hosts.ts'
 import type { Resources } from '../../resources/resources.ts'
 import { passHistories, rewriteBackupPlans } from '../commands/backups/pass-histories.ts'
 import { hostNamed } from '../commands/hosts.ts'
-import type { Server } from './servers.ts'
+import type { BackupDisk, StoredRepository } from './backup-disk.ts'
 
-type Shell = Pick<Server, 'name' | 'machine'>
-
-interface StoredRepository {
-  /** Below `repositoriesDirectory`. */
-  path: string
+interface Keeper {
   name: string
-  snapshotIds: string[]
+  machine: { backups: BackupDisk }
 }
 
-interface Destination extends Shell {
+interface Destination extends Keeper {
   repositories: StoredRepository[]
   /** False for release 0.8.0. */
   canMerge: boolean
 }
 
 /** Call after the drain. @param others the hosts that stay */
-export async function evacuateBackups(cluster: Resources, host: Shell, others: readonly Shell[]): Promise<void> {
+export async function evacuateBackups(cluster: Resources, host: Keeper, others: readonly Keeper[]): Promise<void> {
   for (const [project, { backups }] of await cluster.records.projects())
     if (backups) await rewriteBackupPlans(cluster, project)
   if ((await passHistories(cluster, { host: host.name })).includes(false))
     fail(
       `${host.name} stays in the cluster, because it still has earlier backups; follow the advice above, or move a repository that you no longer need out of ${repositoriesDirectory}`,
     )
-  const remaining = (await repositoriesOn(host)).filter(({ snapshotIds }) => snapshotIds.length > 0)
+  const remaining = (await host.machine.backups.repositories()).filter(({ snapshotIds }) => snapshotIds.length > 0)
   const recovery = new RecoveryHosts(cluster)
   try {
     const merging = (await recovery.knowingMirrors()).map(({ name }) => name)
@@ -50,7 +42,7 @@ export async function evacuateBackups(cluster: Resources, host: Shell, others: r
       const destinations = await inParallel(others, async ({ name, machine }) => ({
         name,
         machine,
-        repositories: await repositoriesOn({ name, machine }),
+        repositories: await machine.backups.repositories(),
         canMerge: merging.includes(name),
       }))
       const destination = await chooseDestination(cluster, repository, destinations)
@@ -60,20 +52,6 @@ export async function evacuateBackups(cluster: Resources, host: Shell, others: r
   } finally {
     await recovery.close()
   }
-}
-
-/** Only root can read the directories. */
-const inDirectory = (directory: string, script: string, ...args: string[]): Command =>
-  docker`run --rm -i --network none --user 0 --userns host --no-healthcheck --log-driver none --entrypoint sh
-    --security-opt label=disable -v ${directory}:/work -w /work rollcall/registrator -ec ${script} ${args}`
-
-async function repositoriesOn({ machine }: Shell): Promise<StoredRepository[]> {
-  const script =
-    'chmod go= .; for each in * from-*/*; do [ ! -e "$each/config" ] || echo "$each:" $(ls "$each/snapshots"); done'
-  return linesOf(await machine.must('list the backups', inDirectory(repositoriesDirectory, script))).map((line) => {
-    const path = line.slice(0, line.lastIndexOf(':'))
-    return { path, name: posix.basename(path), snapshotIds: line.slice(path.length + 1).match(/\S+/g) ?? [] }
-  })
 }
 
 const projectOf = ({ name }: StoredRepository): string => name.replace(/\..*/, '')
@@ -125,33 +103,15 @@ async function chooseDestination(
 async function copyRepository(
   cluster: Resources,
   recovery: RecoveryHosts,
-  host: Shell,
+  host: Keeper,
   destination: Destination,
   repository: StoredRepository,
 ): Promise<void> {
-  const { name, path } = repository
-  const { machine } = destination
-  const task = `store the backups of ${name}`
-  // A backup may arrive meanwhile, which tar reports with status 1. In this order, the archive has the data of all its snapshots.
-  const pack = inDirectory(repositoriesDirectory, 'tar -cC "$0" config keys snapshots index data || [ $? = 1 ]', path)
-  const unpack = inDirectory(
-    repositoriesDirectory,
-    'rm -rf "$0"; mkdir -p "$0/locks"; tar -xC "$0" || { rm -rf "$0"; exit 1; }',
-    copiedRepository,
-  )
-  const storeAs = (target: string): Promise<string> =>
-    machine.must(
-      task,
-      inDirectory(
-        repositoriesDirectory,
-        'sync -f .; mkdir -p "$(dirname "$1")"; mv -T "$0" "$1"',
-        copiedRepository,
-        target,
-      ),
-    )
+  const { name } = repository
+  const storeAs = (path: string): Promise<void> => destination.machine.backups.keepCopy(name, path)
   cluster.log(`Copying the backups of ${name} to ${destination.name}`)
-  machine.check(task, await pipeFrom(host.machine.spawn(pack), (input) => machine.run(unpack, { input })))
-  if (!hasRepository(destination, name)) return void (await storeAs(name))
+  await host.machine.backups.send(repository, destination.machine.backups)
+  if (!hasRepository(destination, name)) return storeAs(name)
   try {
     const set = dataSetNamed(repository.name)
     if (set === undefined) throw new Error('Rollcall has not created that repository')
@@ -166,14 +126,10 @@ async function copyRepository(
 }
 
 /** Either host may have the more recent value of `x-rollcall.keep-backups`, so the longer time wins. */
-async function copyRetention(host: Shell, destination: Shell, project: string): Promise<void> {
+async function copyRetention(host: Keeper, destination: Keeper, project: string): Promise<void> {
   if (!isProjectName(project)) return
-  const file = `${posix.relative(projectsDirectory, recoveryDirectory)}/retention/${project}.json`
-  const textOn = ({ machine }: Shell): Promise<string> =>
-    machine.must(`read ${file}`, inDirectory(projectsDirectory, '[ ! -e "$0" ] || cat "$0"', file))
   const keepForIn = (text: string): number => Number(/"keepFor":(\d+)/.exec(text)?.[1] ?? 0)
-  const text = await textOn(host)
-  if (keepForIn(text) <= keepForIn(await textOn(destination))) return
-  const write = 'umask 077; mkdir -p "$(dirname "$0")"; cat >"$0.new"; sync "$0.new"; mv "$0.new" "$0"'
-  await destination.machine.must(`write ${file}`, inDirectory(projectsDirectory, write, file), text)
+  const text = await host.machine.backups.readRetention(project)
+  const { backups } = destination.machine
+  if (keepForIn(text) > keepForIn(await backups.readRetention(project))) await backups.writeRetention(project, text)
 }

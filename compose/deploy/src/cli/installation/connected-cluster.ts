@@ -4,44 +4,25 @@ import { lockPrefix } from 'registry/deployments'
 import { type OverviewShape, survivalAdvice, survivalAnswer } from 'registry/overview'
 import type { Ownership } from 'registry/ownership'
 import { fail } from 'rollcall-installer/lib/errors'
-import { within } from 'rollcall-installer/lib/waiting'
-import { Engine } from '../../engine/engine.ts'
-import { Hosts } from '../../engine/hosts.ts'
+import type { Clock } from '../../engine/clock.ts'
 import { messageOf } from '../../model/errors.ts'
 import { unitTitle } from '../../model/failover/failover-records.ts'
 import { runLabel } from '../../model/jobs/job-labels.ts'
 import { beginDeployment } from '../../operations/projects/deployment.ts'
-import { type Resources, resourcesOf } from '../../resources/resources.ts'
+import type { Resources } from '../../resources/resources.ts'
 import { readOwnerships } from '../../store/ownership-records.ts'
 import { inRegistry } from '../../store/records.ts'
-import { publicAddressOf } from '../access/discovery.ts'
 import { endKeptLogins } from '../access/kept-logins.ts'
 import { rememberKeyFiles } from '../access/key-files.ts'
-import { Logins } from '../access/logins.ts'
-import { openCluster } from '../access/open-cluster.ts'
 import { type KnownHost, pluginDirectory, readSettings, writeSettings } from '../access/settings.ts'
 import { hostNamed } from '../commands/hosts.ts'
 import { protectProjects } from '../commands/protect.ts'
-import { examineServers, type Server } from './servers.ts'
-
-/** @param lostHost counts as unreachable, because a wiped machine may respond at its address */
-export async function withCluster<T>(
-  work: (cluster: Resources) => Promise<T>,
-  { lostHost = '', keepsAbandoned = false } = {},
-): Promise<T> {
-  const cluster = await openCluster(process.env, new Logins(process.stderr.isTTY), keepsAbandoned)
-  const engine = new Engine(lostHost, () => Promise.reject(new Error('the host is lost')))
-  const hosts = new Hosts(cluster.hosts.all.map((host) => (host.name === lostHost ? { ...host, engine } : host)))
-  try {
-    return await work(resourcesOf({ ...cluster, hosts }))
-  } finally {
-    hosts.close()
-    cluster.close()
-  }
-}
+import type { Server } from './host-machine.ts'
+import type { Laptop } from './laptop.ts'
 
 /** Fails unless each of the chosen hosts is reachable, and has an agent. */
 export async function examineMembers(
+  laptop: Laptop,
   { hosts }: Resources,
   isChosen: (name: string) => boolean,
   rootOption = '',
@@ -63,22 +44,22 @@ export async function examineMembers(
         chosenName: host.name,
       }
     })
-  const members = await examineServers(addresses, rootOption)
+  const members = await laptop.examineServers(addresses, { rootOption })
   for (const { name, chosenName, cluster, installation, machine } of members)
     if (name !== chosenName || !cluster || !installation)
       fail(
-        `${machine.label} lacks Rollcall's installation for ${chosenName}. If the host was wiped, run "docker rollcall host replace ${chosenName} ${machine.target}".`,
+        `${machine.label} lacks Rollcall's installation for ${chosenName}. If the host was wiped, run "docker rollcall host replace ${chosenName} ${machine.label}".`,
       )
   return members
 }
 
-export async function saveHostList(added: readonly KnownHost[], removed = ''): Promise<void> {
+export async function saveHostList(laptop: Laptop, added: readonly KnownHost[], removed = ''): Promise<void> {
   await rememberKeyFiles(process.env)
   const settings =
     readSettings(process.env) ?? fail('not connected to a cluster; run "docker rollcall connect USER@HOST"')
   const hosts = settings.hosts.filter(({ name }) => name !== removed && !added.some((each) => each.name === name))
   for (const { name, url } of added) {
-    const publicAddress = await publicAddressOf(url)
+    const publicAddress = await laptop.destinationOf(url)
     hosts.push({ name, url, ...(publicAddress && { publicAddress }) })
   }
   endKeptLogins(pluginDirectory(process.env))
@@ -87,6 +68,15 @@ export async function saveHostList(added: readonly KnownHost[], removed = ''): P
     hosts,
     entry: hosts.find(({ url }) => url !== 'none')?.url ?? settings.entry,
   })
+}
+
+/** For a plan that stops the agents of these hosts in turn. @param event completes "while the host" */
+export async function quorumWarnings(hosts: readonly Server[], event: string): Promise<string[]> {
+  const voters = ((await hosts[0]?.machine.ask('members', {})) ?? []).filter(({ isVoter }) => isVoter)
+  const needed = voters.filter(({ name }) => voters.length < 3 && hosts.some((host) => host.name === name))
+  return needed.map(
+    ({ name }) => `Warning: while ${name} ${event}, the cluster will have no quorum, and writes will fail.`,
+  )
 }
 
 export type OwnedUnit = Ownership & { project: string; unit: string; title: string }
@@ -110,19 +100,14 @@ export const overviewOf = async ({ registry }: Resources): Promise<OverviewShape
 
 /** @returns the last obstacle, or nothing if the obstacles have gone in time */
 export async function awaitNoObstacle(
+  clock: Clock,
   seconds: number,
   findObstacle: () => Promise<string | undefined>,
 ): Promise<string | undefined> {
-  let obstacle: string | undefined
-  await within(
-    seconds,
-    async () => {
-      obstacle = await findObstacle().catch(messageOf)
-      return !obstacle
-    },
-    1,
-  )
-  return obstacle
+  for (const deadline = clock.now() + seconds * 1000; ; await clock.pause(1000)) {
+    const obstacle = await findObstacle().catch(messageOf)
+    if (!obstacle || clock.now() >= deadline) return obstacle
+  }
 }
 
 /** A deployment suspends its project's units, so no standby could take over. */
@@ -135,7 +120,7 @@ export async function runningDeployment({ records, registry }: Resources): Promi
 
 /** An interrupted run is not repeated. */
 export async function awaitScheduledJobs(cluster: Resources, name: string, seconds: number): Promise<void> {
-  const obstacle = await awaitNoObstacle(seconds, async () => {
+  const obstacle = await awaitNoObstacle(cluster.clock, seconds, async () => {
     const run = (await hostNamed(cluster, name).engine.containers.list({ label: [runLabel] })).find(
       ({ State }) => State === 'running',
     )
@@ -157,7 +142,7 @@ export async function spreadCopies(cluster: Resources): Promise<void> {
   for (const [project, { move, restore }] of await cluster.records.projects()) {
     if (move || restore) continue
     const deployment = await beginDeployment(cluster, project)
-    await deployment.revisions.follow().finally(() => deployment.end())
+    await deployment.revisions.follow({ verifiesCopies: true }).finally(() => deployment.end())
   }
 }
 
@@ -167,10 +152,11 @@ export async function restoreProtection(cluster: Resources): Promise<boolean> {
   await spreadCopies(cluster)
   // Without a third vote, no standby becomes ready.
   const canSurvive = (await inRegistry(() => cluster.registry.status.peers())).value.length >= 3
-  const obstacle = canSurvive && (await awaitNoObstacle(600, async () => unreadyStandby(await unitsOf(cluster))))
+  const obstacle =
+    canSurvive && (await awaitNoObstacle(cluster.clock, 600, async () => unreadyStandby(await unitsOf(cluster))))
   if (obstacle) cluster.log(`Warning: ${obstacle}. The hosts keep trying; see "docker rollcall status".`)
   let overview: OverviewShape | undefined
-  const risk = await awaitNoObstacle(canSurvive ? 45 : 0, async () => {
+  const risk = await awaitNoObstacle(cluster.clock, canSurvive ? 45 : 0, async () => {
     overview = await overviewOf(cluster)
     const { Status = '', Text } = overview ? survivalAnswer(overview) : {}
     return overview?.Uncertainty || (Status === '' || Status === 'passing' ? undefined : Text)

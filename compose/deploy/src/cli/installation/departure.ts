@@ -1,25 +1,21 @@
 /** Takes a host out of the cluster. A running host hands its work over, and a lost host is abandoned. */
 import { entryService } from 'registry/entry-point'
 import { nameserversLabel } from 'registry/spanning-networks'
-import { command, when } from 'rollcall-installer/lib/command'
 import { fail } from 'rollcall-installer/lib/errors'
 import { type Phase, phase } from 'rollcall-installer/lib/phases'
-import { within } from 'rollcall-installer/lib/waiting'
-import { askAgent, withToken } from 'rollcall-installer/remote/facts'
 import { dataOnHost } from '../../model/recorded-data.ts'
 import type { Resources } from '../../resources/resources.ts'
-import { markedHosts, unmarkHost } from '../../store/host-records.ts'
+import { markedHosts } from '../../store/host-records.ts'
 import { inRegistry } from '../../store/records.ts'
 import { readMembers } from '../access/members.ts'
 import { readSettings } from '../access/settings.ts'
-import { abandon } from '../commands/abandon.ts'
+import { abandonHost } from '../commands/abandon.ts'
 import { failOver } from '../commands/failover.ts'
 import { hostNamed } from '../commands/hosts.ts'
-import { awaitNoObstacle, examineMembers, saveHostList, unitsOf, withCluster } from './connected-cluster.ts'
+import { awaitNoObstacle, examineMembers, unitsOf } from './connected-cluster.ts'
+import type { Server } from './host-machine.ts'
 import type { HostOptions } from './host-options.ts'
-import { examineServers, namesOf, runScript, type Server } from './servers.ts'
-import { changeUfw } from './setup-phases.ts'
-import { memberAddress } from './setup-plan.ts'
+import type { Laptop } from './laptop.ts'
 
 export interface Departure {
   name: string
@@ -44,8 +40,13 @@ export interface Departure {
 
 const alive = 1
 
-export const examineDeparture = (name: string, { flags }: HostOptions, successor?: Server): Promise<Departure> =>
-  withCluster(
+export const examineDeparture = (
+  laptop: Laptop,
+  name: string,
+  { flags }: HostOptions,
+  successor?: Server,
+): Promise<Departure> =>
+  laptop.withCluster(
     async (cluster) => {
       const { registry } = cluster
       const abandoned = [...(await markedHosts(registry, 'abandoned', 'stale')).keys()]
@@ -64,14 +65,14 @@ export const examineDeparture = (name: string, { flags }: HostOptions, successor
           `${name} was abandoned, but runs again; shut the host down, or run "docker rollcall readmit ${name}" first`,
         )
       if (address && !isAlive) await requireLost(cluster, name)
-      const members = await examineMembers(cluster, (other) =>
+      const members = await examineMembers(laptop, cluster, (other) =>
         other === name ? isAlive || isReplaced : !abandoned.includes(other) && (isAlive || runs(other)),
       )
       const server = isAlive ? members.find((member) => member.name === name) : undefined
       const remaining = members.filter((member) => member !== server)
       const [witness = fail('no other host is reachable; create a new cluster, and restore your backups there')] =
         members
-      const lacksQuorum = !(await within(10, async () => (await askAgent(witness, 'has-leader', {})) === true))
+      const lacksQuorum = !(await findsLeader(laptop, witness, 10))
       if (
         lacksQuorum &&
         (isAlive || remaining.length > 1 || (await inRegistry(() => registry.status.peers())).value.length > 2)
@@ -85,7 +86,7 @@ export const examineDeparture = (name: string, { flags }: HostOptions, successor
       const isLost = !isAlive && !isReplaced && (address !== '' || abandoned.includes(name))
       const former =
         url && !address && !isLost && !takesName
-          ? await examineServers([{ url, chosenName: name }], '').catch(() => [])
+          ? await laptop.examineServers([{ url, chosenName: name }]).catch(() => [])
           : []
       const remnant = former.find(
         (host) => host.settings.NODE_NAME === name && host.installation && !host.isAgentRunning,
@@ -99,6 +100,13 @@ export const examineDeparture = (name: string, { flags }: HostOptions, successor
     },
     { keepsAbandoned: true },
   )
+
+async function findsLeader({ clock }: Laptop, { machine }: Server, seconds: number): Promise<boolean> {
+  const obstacle = await awaitNoObstacle(clock, seconds, async () =>
+    (await machine.ask('has-leader', {})) ? undefined : 'the cluster has no leader',
+  )
+  return !obstacle
+}
 
 /** A reachable host is lost only if it was wiped. */
 async function requireLost({ hosts }: Resources, name: string): Promise<void> {
@@ -127,7 +135,7 @@ async function dataNotes({ records }: Resources, name: string, isLost: boolean, 
   return [heading + lines.join('')]
 }
 
-export function lossPhases(departure: Departure, token: string): Phase[] {
+export function lossPhases(laptop: Laptop, departure: Departure, token: string): Phase[] {
   const {
     name,
     isLost,
@@ -140,34 +148,27 @@ export function lossPhases(departure: Departure, token: string): Phase[] {
     phase(
       `Continue the cluster with ${member.name} alone. ${name} must never start again with its data`,
       async () => {
-        await machine.must(
-          'recover the cluster',
-          command`sh -c 'trap "" HUP PIPE; docker stop "$0" && output=$("$@" 2>&1); status=$?; docker start "$0"; echo "$output"; exit $status'
-        ${agent} docker run --rm --volumes-from ${agent} --entrypoint registry rollcall/registry recover -yes -data-dir=/data`,
-        )
-        if (!(await within(120, async () => (await askAgent(member, 'has-leader', {})) === true)))
+        await machine.continueAlone()
+        if (!(await findsLeader(laptop, member, 120)))
           fail(`${member.name} has not become the leader; see "docker logs ${agent}" there`)
       },
       lacksQuorum,
     ),
     phase(`Let the standbys take over from ${name}`, () =>
-      withCluster((cluster) => finishTakeovers(cluster, name), { lostHost: name }),
+      laptop.withCluster((cluster) => finishTakeovers(cluster, name), { lostHost: name }),
     ),
     phase(`Abandon ${name}, restore its backups, and recreate its containers on other hosts`, () =>
-      withCluster(
+      laptop.withCluster(
         async (cluster) => {
-          departure.lacksServices = (await abandon(cluster, ['--yes', '--restore', name], undefined, false)) !== 0
+          const abandonment = { name, isConfirmed: true, restores: true, advises: false }
+          departure.lacksServices = (await abandonHost(cluster, abandonment, laptop.resourcesOf)).lacksServices
         },
         { lostHost: name, keepsAbandoned: true },
       ),
     ),
     phase(`Remove the vote and the tokens of ${name}`, async () => {
-      if ((await askAgent(member, 'find-host', { host: name }, token))?.state === 'unknown') return
-      await machine.must(
-        `remove ${name}`,
-        command`${withToken} bash ${member.folder}/scripts/leave.sh --yes ${name}`,
-        `${token}\n`,
-      )
+      if ((await machine.ask('find-host', { host: name }, token))?.state === 'unknown') return
+      await machine.removeLostHost({ name, managementToken: token })
     }),
   ].flat()
 }
@@ -181,41 +182,9 @@ async function finishTakeovers(cluster: Resources, name: string): Promise<void> 
     await failOver(cluster, project, unit, true).catch(async (error) => (await isWaiting()) && Promise.reject(error))
   }
   const obstacle = await awaitNoObstacle(
+    cluster.clock,
     600,
     async () => (await unitsOf(cluster)).find(({ isStarting, owner }) => isStarting && owner !== name)?.title,
   )
   if (obstacle) fail(`a takeover has not finished (${obstacle}); see "docker rollcall status"`)
-}
-
-export function leavingPhases(departure: Departure, { flags }: HostOptions): Phase[] {
-  const { name, remaining, remnant, server = remnant } = departure
-  const address = remnant ? memberAddress(remnant) : departure.address
-  const guarded = address ? remaining.filter(({ hasUfw, settings }) => hasUfw && settings.NETWORK_TUNNEL !== 'yes') : []
-  const uninstall = async (host: Server): Promise<void> => {
-    for (const question of remnant ? [] : (['removal-risk', 'relay-risk'] as const)) {
-      const verdict = await askAgent(host, question, { host: name })
-      if (verdict?.ok === false) fail(verdict.obstacle)
-      if (!verdict && question === 'removal-risk') fail('the cluster has no leader')
-    }
-    await runScript(host, 'leave', command`--yes ${when(flags.has('purge'), '--purge')}`)
-  }
-  return [
-    server
-      ? phase(
-          `Uninstall Rollcall from ${name}, and ${flags.has('purge') ? 'delete' : 'keep'} the data of its agent`,
-          () => uninstall(server),
-        )
-      : [],
-    phase(
-      `Delete the rules for ${address} from ufw on ${namesOf(guarded)}`,
-      async () => {
-        for (const host of guarded) await changeUfw(host, 'delete', [address])
-      },
-      guarded.length > 0,
-    ),
-    phase(`Disconnect this machine from ${name}`, async () => {
-      await withCluster(({ registry }) => unmarkHost(registry, name, 'drained'))
-      await saveHostList([], name)
-    }),
-  ].flat()
 }

@@ -2,7 +2,6 @@
 import { statSync } from 'node:fs'
 import { printError } from 'registrator/print'
 import { checkAccountEmail } from 'rollcall-installer/lib/account-email'
-import { command } from 'rollcall-installer/lib/command'
 import {
   checkEntrySettings,
   checkOneMover,
@@ -14,8 +13,8 @@ import {
   readVariables,
   shippedHooks,
 } from 'rollcall-installer/lib/entry-settings'
-import type { ExaminedHost } from 'rollcall-installer/remote/facts'
 import { UsageError } from '../command-line.ts'
+import type { Server } from './host-machine.ts'
 import type { HostOptions } from './host-options.ts'
 
 export const hasEntryOptions = ({ values, flags }: HostOptions): boolean =>
@@ -24,18 +23,18 @@ export const hasEntryOptions = ({ values, flags }: HostOptions): boolean =>
     (name) => name in values,
   )
 
-export async function chooseEntrySettings(
-  { values }: HostOptions,
-  model: ExaminedHost | undefined,
-): Promise<EntrySettings> {
+/** The key in compose/.env with which the entry hosts remember `--load-balancer`. */
+export const loadBalancerKey = 'LOAD_BALANCER'
+
+export const hasLoadBalancer = ({ flags }: HostOptions, hosts: readonly Server[]): boolean =>
+  flags.has('load-balancer') || hosts.some(({ cluster, settings }) => cluster && settings[loadBalancerKey] === 'yes')
+
+export async function chooseEntrySettings({ values }: HostOptions, model: Server | undefined): Promise<EntrySettings> {
   const { 'entry-hook': hookName, 'floating-ip': floatingIp, with: program = 'traefik' } = values
   if (program !== 'traefik') throw new UsageError(`--with: expected traefik, received "${program}"`)
   checkOneMover(floatingIp, hookName)
   const setting = (key: string): string => model?.settings[key] ?? ''
-  const read = async (path: string): Promise<string> =>
-    model && path
-      ? Buffer.from(await model.machine.must(`read ${path}`, command`base64 ${path}`), 'base64').toString()
-      : ''
+  const read = async (path: string): Promise<string> => (model && path ? model.machine.readFile(path) : '')
   const saved = (file: keyof typeof entryFiles, key: string, isUsed: unknown): Promise<string> =>
     read(isUsed && setting(key) === 'yes' ? `${model?.folder}/compose/${entryFiles[file]}` : '')
   const variables = (name: string): string | undefined => values[name] && readVariables(`--${name}`, values[name])

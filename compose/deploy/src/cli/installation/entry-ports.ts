@@ -3,22 +3,22 @@ import { type Clock, systemClock } from '../../engine/clock.ts'
 import type { VisitorNetwork } from '../../engine/visitor-network.ts'
 import { union } from '../../model/lists.ts'
 import { listOf } from '../../model/placement/wording.ts'
-import { publicAddressOf } from '../access/discovery.ts'
 import { type EntryPoint, loginAddresses } from '../sites/entry-addresses.ts'
 import { retry } from '../sites/retry.ts'
 import { describeClosedPorts } from '../sites/site-verdict.ts'
 import { tryPort } from '../sites/visit.ts'
-import type { Server } from './servers.ts'
+import type { Server } from './host-machine.ts'
+import type { Laptop } from './laptop.ts'
 
 /** A host behind a jump host gets no address. */
 export const withLoginAddresses = (
-  network: VisitorNetwork,
+  laptop: Laptop,
   hosts: readonly Server[],
 ): Promise<(Server & { loginAddresses: string[] })[]> =>
   Promise.all(
     hosts.map(async (host) => {
-      const destination = await publicAddressOf(host.url)
-      return { ...host, loginAddresses: destination ? await loginAddresses(network, destination) : [] }
+      const destination = await laptop.destinationOf(host.url)
+      return { ...host, loginAddresses: destination ? await loginAddresses(laptop.network, destination) : [] }
     }),
   )
 

@@ -7,22 +7,23 @@ import { composeIdentity } from '../../model/labels.ts'
 import { remainingData } from '../../operations/relocation/remaining-data.ts'
 import { spreadNotifySettings } from '../../resources/notify-settings.ts'
 import type { Resources } from '../../resources/resources.ts'
-import { drain } from '../commands/drain.ts'
+import { drainHost } from '../commands/drain.ts'
 import { failOver } from '../commands/failover.ts'
 import { hostNamed } from '../commands/hosts.ts'
-import { move } from '../commands/move.ts'
+import { moveTo } from '../commands/move.ts'
 import { evacuateBackups } from './backup-evacuation.ts'
-import { awaitScheduledJobs, spreadCopies, unitsOf, withCluster } from './connected-cluster.ts'
-import { namesOf, type Server } from './servers.ts'
+import { awaitScheduledJobs, spreadCopies, unitsOf } from './connected-cluster.ts'
+import { namesOf, type Server } from './host-machine.ts'
+import type { Laptop } from './laptop.ts'
 
 /**
  * @param targets get the services that a drain does not move
  * @param others all hosts that stay
  */
-export const evacuationPhases = (host: Server, targets: readonly Server[], others = targets): Phase[] =>
+export const evacuationPhases = (laptop: Laptop, host: Server, targets: readonly Server[], others = targets): Phase[] =>
   [
     phase(`Drain ${host.name}, and move its services with their data and revisions`, () =>
-      withCluster(async (cluster) => {
+      laptop.withCluster(async (cluster) => {
         await spreadNotifySettings(cluster)
         await evacuate(cluster, host.name, targets)
         await awaitScheduledJobs(cluster, host.name, 600)
@@ -30,7 +31,7 @@ export const evacuationPhases = (host: Server, targets: readonly Server[], other
       }),
     ),
     phase(`Copy the backups that ${host.name} has received to ${namesOf(others).replaceAll(',', ' or')}`, () =>
-      withCluster((cluster) => evacuateBackups(cluster, host, others)),
+      laptop.withCluster((cluster) => evacuateBackups(cluster, host, others)),
     ),
   ].flat()
 
@@ -38,11 +39,12 @@ async function evacuate(cluster: Resources, name: string, targets: readonly Serv
   const host = hostNamed(cluster, name)
   const { records, inventory, log } = cluster
   for (const [project, { move: unfinished }] of await records.projects())
-    if (unfinished?.source === name) await move(cluster, ['--yes', project, unfinished.service, unfinished.target])
+    if (unfinished?.source === name)
+      await moveTo(cluster, { project, service: unfinished.service, target: unfinished.target, isConfirmed: true })
   // A drain hands over only the units of `x-rollcall`.
   for (const { project, unit, owner, isArmed, members } of await unitsOf(cluster))
     if (owner === name && isArmed && !members) await failOver(cluster, project, unit, true)
-  if ((await drain(cluster, [name])) === 0) return
+  if ((await drainHost(cluster, name)) === 'empty') return
   const projects = await records.projects()
   const deployed = async () =>
     (await host.engine.containers.list({})).flatMap((container) => {
@@ -53,9 +55,15 @@ async function evacuate(cluster: Resources, name: string, targets: readonly Serv
     })
   for (const { Id, project, service } of await deployed()) {
     if (!(await deployed()).some((each) => each.Id === Id)) continue
-    const refuse = (error: unknown): unknown => (error instanceof Refusal ? log(error.message) : Promise.reject(error))
-    for (const target of targets)
-      if ((await move(cluster, ['--yes', project, service, target.name]).catch(refuse)) === 0) break
+    for (const target of targets) {
+      try {
+        await moveTo(cluster, { project, service, target: target.name, isConfirmed: true })
+        break
+      } catch (error) {
+        if (!(error instanceof Refusal)) throw error
+        log(error.message)
+      }
+    }
   }
   const subjects = [
     ...(await deployed()).map(({ Names }) => Names[0]?.slice(1)),

@@ -7,23 +7,25 @@ import { UsageError } from '../command-line.ts'
 import { recreateProjects } from '../commands/abandon-recreation.ts'
 import { confirm } from '../confirmation.ts'
 import { recordTarget } from '../sites/entry-addresses.ts'
-import { systemNetwork } from '../sites/system-network.ts'
-import { examineMembers, restoreProtection, saveHostList, withCluster } from './connected-cluster.ts'
-import { type Departure, examineDeparture, leavingPhases, lossPhases } from './departure.ts'
-import { chooseEntrySettings, hasEntryOptions } from './entry-choice.ts'
+import { examineMembers, restoreProtection, saveHostList } from './connected-cluster.ts'
+import { type Departure, examineDeparture, lossPhases } from './departure.ts'
+import { chooseEntrySettings, hasEntryOptions, hasLoadBalancer } from './entry-choice.ts'
 import { withLoginAddresses } from './entry-ports.ts'
 import { evacuationPhases } from './evacuation.ts'
+import { namesOf, type Server } from './host-machine.ts'
 import type { HostOptions } from './host-options.ts'
+import type { Laptop } from './laptop.ts'
 import { managementToken } from './operator-token.ts'
 import { reviewAndApply } from './plan-review.ts'
-import { namesOf, type Server } from './servers.ts'
-import { examineNewHosts, Setup } from './setup-phases.ts'
+import { disconnectionPhase, leavingPhases } from './removal.ts'
+import { examineNewHosts } from './servers.ts'
+import { Setup } from './setup-phases.ts'
 import { planSetup, runsTraefik, sizeNote } from './setup-plan.ts'
 
 const protectionTitle = 'Choose standbys and the receivers of backups, and wait until the standbys are ready'
 
 /** @param leaving a member that still runs, and hands its role to the new host */
-async function planAddition(options: HostOptions, listed: Server[], all: Server[], leaving?: Server) {
+async function planAddition(laptop: Laptop, options: HostOptions, listed: Server[], all: Server[], leaving?: Server) {
   const stranger = listed.find(({ cluster }) => cluster && cluster !== all[0]?.cluster)
   if (stranger)
     fail(
@@ -32,10 +34,9 @@ async function planAddition(options: HostOptions, listed: Server[], all: Server[
   const members = all.filter(({ name }) => !listed.some((host) => host.cluster && host.name === name))
   const entry = await chooseEntrySettings(options, [leaving ?? [], all].flat().find(runsTraefik))
   const wantsTraefik = hasEntryOptions(options) || (leaving !== undefined && runsTraefik(leaving))
-  const network = systemNetwork(process.env)
   const [reachedHosts, reachedMembers] = await Promise.all([
-    withLoginAddresses(network, listed),
-    withLoginAddresses(network, members),
+    withLoginAddresses(laptop, listed),
+    withLoginAddresses(laptop, members),
   ])
   const plan = planSetup({
     listed: reachedHosts,
@@ -44,17 +45,17 @@ async function planAddition(options: HostOptions, listed: Server[], all: Server[
     subnet: options.values.subnet,
     entry,
     wantsTraefik,
-    hasLoadBalancer: options.flags.has('load-balancer'),
+    hasLoadBalancer: hasLoadBalancer(options, all),
   })
-  const setup = new Setup(plan, options)
+  const setup = new Setup(laptop, plan, options)
   const joining: Phase[] = [
     ...setup.joining(),
-    ...phase(`Connect this machine to ${namesOf(plan.hosts)}`, () => saveHostList(plan.hosts)),
+    ...phase(`Connect this machine to ${namesOf(plan.hosts)}`, () => saveHostList(laptop, plan.hosts)),
     ...setup.completion(),
     ...phase(
       'Try the ports of Traefik from this machine',
       async () => {
-        for (const line of await setup.testEntryPorts(network)) print(line)
+        for (const line of await setup.testEntryPorts()) print(line)
       },
       plan.hosts.some(({ isEntry }) => isEntry) && !setup.defersTraefik,
     ),
@@ -62,16 +63,25 @@ async function planAddition(options: HostOptions, listed: Server[], all: Server[
   return { ...plan, setup, joining }
 }
 
-export async function addHosts(options: HostOptions): Promise<number> {
+export async function addHosts(laptop: Laptop, options: HostOptions): Promise<number> {
   if (options.operands.length === 0) throw new UsageError('host add requires a host, such as root@203.0.113.10')
-  const [members, abandoned] = await withCluster(
+  const [members, abandoned] = await laptop.withCluster(
     async (cluster) =>
-      [await examineMembers(cluster, () => true), await markedHosts(cluster.registry, 'abandoned')] as const,
+      [await examineMembers(laptop, cluster, () => true), await markedHosts(cluster.registry, 'abandoned')] as const,
   )
-  const { setup, joining, seed, hosts } = await planAddition(options, await examineNewHosts(options.operands), members)
+  const { setup, joining, seed, hosts } = await planAddition(
+    laptop,
+    options,
+    await examineNewHosts(laptop, options.operands),
+    members,
+  )
   for (const host of hosts) refuseAbandonedName(host, abandoned.has(host.name))
-  if (setup.newHosts.length > 0) setup.token = await managementToken(seed, options, 'adding a host')
-  const phases = [...setup.preparation(), ...joining, ...phase(protectionTitle, () => withCluster(restoreProtection))]
+  if (setup.newHosts.length > 0) setup.token = await managementToken(laptop, seed, options, 'adding a host')
+  const phases = [
+    ...setup.preparation(),
+    ...joining,
+    ...phase(protectionTitle, () => laptop.withCluster(restoreProtection)),
+  ]
   if (await reviewAndApply(options, phases, setup.notes))
     print(`Added ${namesOf(hosts)}. Existing containers stay where they are.`)
   return 0
@@ -80,7 +90,7 @@ export async function addHosts(options: HostOptions): Promise<number> {
 function requireRestored({ name, lacksServices }: Departure): void {
   if (lacksServices)
     fail(
-      `${name} has left the cluster, but not all of its services are restored (see above); fix the cause and run this command again, because "up" would start these services with empty data`,
+      `${name} has left the cluster, but not all of its services are restored (see above). If their data has a backup, fix the cause and run this command again. Otherwise, start these services with empty data: run "docker rollcall compose up -d" in the project's directory`,
     )
 }
 
@@ -89,25 +99,28 @@ function refuseAbandonedName({ name, machine }: Server, isAbandoned: boolean): v
     fail(`the name ${name} belongs to a lost host, which might return; choose another name with NAME=${machine.label}`)
 }
 
-export async function removeHost(options: HostOptions): Promise<number> {
+export async function removeHost(laptop: Laptop, options: HostOptions): Promise<number> {
   const [name] = options.operands
   if (name === undefined || options.operands.length > 1)
     throw new UsageError('host remove requires the name of one host')
-  const departure = await examineDeparture(name, options)
+  const departure = await examineDeparture(laptop, name, options)
   const { server, remaining } = departure
   const [
     first = fail(`${name} is the last host; to end the cluster, run ${server?.folder}/scripts/leave.sh on that host`),
   ] = remaining
-  const token = departure.isLost ? await managementToken(first, options, 'removing a lost host') : ''
+  const token = departure.isLost ? await managementToken(laptop, first, options, 'removing a lost host') : ''
   const notes = [...departure.notes, sizeNote(remaining)]
   if (departure.isOnlyProxy)
     notes.push(
       `Warning: only ${name} runs Traefik, so your sites are down until you run "docker rollcall init --https EMAIL" with the remaining hosts.`,
     )
+  const disconnection = disconnectionPhase(laptop, departure)
+  const protection = phase(protectionTitle, () => laptop.withCluster(restoreProtection))
   const phases = [
-    server ? evacuationPhases(server, remaining) : lossPhases(departure, token),
-    leavingPhases(departure, options),
-    phase(protectionTitle, () => withCluster(restoreProtection)),
+    server ? evacuationPhases(laptop, server, remaining) : lossPhases(laptop, departure, token),
+    leavingPhases(laptop, departure, options),
+    // Logins to a lost host take long. Any other host must stay in the settings, so that the command can be repeated.
+    departure.isLost ? [disconnection, protection].flat() : [protection, disconnection].flat(),
   ]
   if (!(await reviewAndApply(options, phases.flat(), notes))) return 0
   requireRestored(departure)
@@ -116,18 +129,19 @@ export async function removeHost(options: HostOptions): Promise<number> {
 }
 
 /** Exits with status 3 if the services would not survive the loss of any host afterwards. */
-export async function replaceHost(options: HostOptions): Promise<number> {
+export async function replaceHost(laptop: Laptop, options: HostOptions): Promise<number> {
   const [name = '', target] = options.operands
   if (target === undefined || options.operands.length > 2)
     throw new UsageError('host replace requires the name of the old host, and the new host as USER@HOST')
-  const [successor] = (await examineNewHosts([target])) as [Server]
-  const departure = await examineDeparture(name, options, successor)
+  const [successor] = (await examineNewHosts(laptop, [target])) as [Server]
+  const departure = await examineDeparture(laptop, name, options, successor)
   const { server, remaining, isLost, isOnlyProxy } = departure
   if (isLost && isOnlyProxy && !hasEntryOptions(options))
     fail(
       `only ${name} had the settings of Traefik; pass them again with --https EMAIL or --with traefik. No host was changed`,
     )
   const { setup, joining, seed, hosts, entryPoint } = await planAddition(
+    laptop,
     options,
     [successor],
     [...remaining, ...(server ? [server] : [])],
@@ -138,31 +152,36 @@ export async function replaceHost(options: HostOptions): Promise<number> {
     fail(`another site uses Traefik's ports on ${added.name}; stop that site, or pass --switch-over`)
   const isSameMachine = added.name === name && (!departure.address || departure.isAt(added))
   refuseAbandonedName(added, !isSameMachine && (added.name === name || departure.abandoned.includes(added.name)))
-  if (isLost || setup.newHosts.length > 0) setup.token = await managementToken(seed, options, 'replacing a host')
+  if (isLost || setup.newHosts.length > 0)
+    setup.token = await managementToken(laptop, seed, options, 'replacing a host')
   const pointNames = async (): Promise<void> =>
     confirm(`Do your domain names point to ${recordTarget(entryPoint)} now?`, options.flags.has('yes')).catch(() =>
       fail(`${name} stays in the cluster, and keeps serving your sites`),
     )
+  const staying = [...hosts, ...remaining.filter(({ name }) => name !== added.name)]
   let survives = false
   const phases = server
     ? [
         setup.preparation(),
         joining,
-        evacuationPhases(server, hosts, [...hosts, ...remaining.filter(({ name }) => name !== added.name)]),
+        evacuationPhases(laptop, server, hosts, staying),
         phase(
           `Wait until you have pointed your domain names to ${recordTarget(entryPoint)}`,
           pointNames,
           isOnlyProxy && !options.flags.has('yes'),
         ),
-        leavingPhases(departure, options),
+        leavingPhases(laptop, departure, options, staying),
+        disconnectionPhase(laptop, departure),
       ]
     : [
-        lossPhases(departure, setup.token),
-        added.cluster && isSameMachine ? [] : leavingPhases(departure, options),
+        lossPhases(laptop, departure, setup.token),
+        added.cluster && isSameMachine
+          ? []
+          : [...leavingPhases(laptop, departure, options), ...disconnectionPhase(laptop, departure)],
         setup.preparation(),
         phase(
           `Let the new host use the name ${name}`,
-          () => withCluster(({ registry }) => unmarkHost(registry, name, 'abandoned')),
+          () => laptop.withCluster(({ registry }) => unmarkHost(registry, name, 'abandoned')),
           isSameMachine && !added.cluster,
         ),
         joining,
@@ -171,7 +190,7 @@ export async function replaceHost(options: HostOptions): Promise<number> {
     phase(
       `Restore what only ${added.name} can run`,
       () =>
-        withCluster(async (cluster) => {
+        laptop.withCluster(async (cluster) => {
           const incomplete = await recreateProjects(
             cluster,
             [],
@@ -183,7 +202,7 @@ export async function replaceHost(options: HostOptions): Promise<number> {
       !server,
     ),
     phase(protectionTitle, async () => {
-      survives = await withCluster(restoreProtection)
+      survives = await laptop.withCluster(restoreProtection)
     }),
   )
   if (!(await reviewAndApply(options, phases.flat(), [...departure.notes, ...setup.notes]))) return 0

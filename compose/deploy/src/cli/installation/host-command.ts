@@ -8,6 +8,8 @@ import { parseHostOptions } from './host-options.ts'
 import { rebootHosts } from './host-reboot.ts'
 import { upgradeHosts } from './host-upgrade.ts'
 import { init } from './init.ts'
+import type { Laptop } from './laptop.ts'
+import { SystemLaptop } from './ssh/system-laptop.ts'
 
 const actions = {
   init,
@@ -18,7 +20,11 @@ const actions = {
   upgrade: upgradeHosts,
 }
 
-export async function runHostCommand(command: 'init' | 'host', args: string[]): Promise<number> {
+export async function runHostCommand(
+  command: 'init' | 'host',
+  args: string[],
+  laptop: Laptop = new SystemLaptop(),
+): Promise<number> {
   const [action = '', ...rest] = command === 'init' ? [command, ...args] : args
   if (command === 'host' && !hostUsages.has(action))
     throw new UsageError(
@@ -29,7 +35,7 @@ export async function runHostCommand(command: 'init' | 'host', args: string[]): 
   const keyFiles = ['remove', 'reboot'].includes(action) ? undefined : takeKeyFiles(rest, process.env)
   if (keyFiles) useKeyFiles(keyFiles.choice)
   try {
-    return await actions[action as keyof typeof actions](parseHostOptions(action, keyFiles?.rest ?? rest))
+    return await actions[action as keyof typeof actions](laptop, parseHostOptions(action, keyFiles?.rest ?? rest))
   } catch (error) {
     throw error instanceof Failure ? new Refusal(error.message || 'interrupted') : error
   }

@@ -1,43 +1,40 @@
 /** `docker rollcall host upgrade`: gives the hosts the release of this plugin or of an archive, one host at a time. */
 import { print } from 'registrator/print'
 import { rollcallVersion } from 'registry/versions'
-import { command } from 'rollcall-installer/lib/command'
 import { fail } from 'rollcall-installer/lib/errors'
 import { phase } from 'rollcall-installer/lib/phases'
 import { inParallel } from 'rollcall-installer/lib/waiting'
-import { allImages, imageKeys } from 'rollcall-installer/remote/delivery'
+import { allImages } from 'rollcall-installer/remote/delivery'
 import { isSshTarget } from 'rollcall-installer/remote/machine'
 import { rememberKeyFiles } from '../access/key-files.ts'
 import { hostNamed } from '../commands/hosts.ts'
 import { protectProjects } from '../commands/protect.ts'
-import { examineMembers, withCluster } from './connected-cluster.ts'
+import { examineMembers, quorumWarnings } from './connected-cluster.ts'
+import { namesOf } from './host-machine.ts'
 import type { HostOptions } from './host-options.ts'
-import { findRelease, type HostRelease, imageLabel } from './ssh/host-release.ts'
-import { installRelease } from './ssh/image-copies.ts'
+import type { Laptop } from './laptop.ts'
 import { reviewAndApply } from './plan-review.ts'
-import { examineServers, namesOf, parseServerAddress, runScript, type Server } from './servers.ts'
+import { parseServerAddress } from './servers.ts'
 
-export async function upgradeHosts(options: HostOptions): Promise<number> {
+export async function upgradeHosts(laptop: Laptop, options: HostOptions): Promise<number> {
   const {
     operands,
     values: { archive },
   } = options
-  const release = findRelease(archive)
+  const release = laptop.findRelease(archive)
   // The plugin cannot connect to the oldest releases.
   const hasSshTargets = operands.some(isSshTarget)
   const hosts = hasSshTargets
-    ? await examineServers(
-        operands.map(parseServerAddress),
-        '',
-        async ({ agent }) =>
+    ? await laptop.examineServers(operands.map(parseServerAddress), {
+        check: async ({ agent }) =>
           agent || fail('the host has no agent; use "docker rollcall init" or "docker rollcall host add"'),
-      )
-    : await withCluster((cluster) => {
+      })
+    : await laptop.withCluster((cluster) => {
         for (const name of operands) hostNamed(cluster, name)
-        return examineMembers(cluster, (name) => operands.length === 0 || operands.includes(name))
+        return examineMembers(laptop, cluster, (name) => operands.length === 0 || operands.includes(name))
       })
   const present = await inParallel(hosts, async (host) => {
-    const version = await imageLabel(host, 'registry', 'org.opencontainers.image.version')
+    const { version, names } = await host.machine.installedImages()
     if (!archive && version.localeCompare(rollcallVersion, 'en', { numeric: true }) > 0)
       fail(
         `${host.name} has release ${version}, which is newer than this plugin (${rollcallVersion}); install the newer npm package`,
@@ -49,17 +46,17 @@ export async function upgradeHosts(options: HostOptions): Promise<number> {
     if (!host.isFolderWritable) fail(`${host.user} cannot write to ${host.folder} on ${host.name}; log in as root`)
     if (host.freeMegabytes < 1000)
       fail(`${host.name} has ${host.freeMegabytes} MB free, but an upgrade needs 1000 MB; free some space`)
-    return imageKeys(host.machine)
+    return names
   })
-  const images = allImages.filter((name) => present.some((keys) => keys.has(name)))
+  const images = allImages.filter((name) => present.some((names) => names.includes(name)))
   const phases = [
     phase(
       `${archive ? `Load the images of ${archive}` : `Build the images of release ${rollcallVersion}`}, and copy them to ${namesOf(hosts)}`,
-      () => installRelease(release, hosts, images),
+      () => release.installImages(hosts, images),
     ),
     ...hosts.map((host) =>
       phase(`Upgrade ${host.name}, as soon as the cluster can tolerate the restart of its agent`, () =>
-        upgradeHost(host, release),
+        release.upgrade(host),
       ),
     ),
   ]
@@ -67,7 +64,7 @@ export async function upgradeHosts(options: HostOptions): Promise<number> {
   if (!hasSshTargets)
     phases.push(
       phase('Update the plans of the standbys and the scheduled jobs', async () => {
-        await withCluster((cluster) => protectProjects(cluster))
+        await laptop.withCluster((cluster) => protectProjects(cluster))
       }),
     )
   const notes = hosts
@@ -79,6 +76,7 @@ export async function upgradeHosts(options: HostOptions): Promise<number> {
   if (
     await reviewAndApply(options, phases.flat(), [
       'Your containers keep running. A host whose new agent fails is rolled back.',
+      ...(await quorumWarnings(hosts, 'restarts its agent')),
       ...notes,
     ])
   ) {
@@ -86,16 +84,4 @@ export async function upgradeHosts(options: HostOptions): Promise<number> {
     print(`Upgraded ${namesOf(hosts)}.`)
   }
   return 0
-}
-
-async function upgradeHost(server: Server, release: HostRelease): Promise<void> {
-  const host = server.isClone ? { ...server, folder: `${server.folder}/.installed` } : server
-  await release.installFiles(host)
-  if (server.isClone)
-    await host.machine.must(
-      'link the settings',
-      command`sh -ec 'cd "$0/compose"; echo "*" >../.gitignore
-      for each in ../../compose/.env ../../compose/*; do [ -e "$(basename "$each")" ] || ln -s "$each" .; done' ${host.folder}`,
-    )
-  await runScript(host, 'join', command`--yes`)
 }

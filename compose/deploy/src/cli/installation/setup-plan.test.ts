@@ -5,10 +5,11 @@ import { readSecretFile } from 'rollcall-installer/lib/prompt'
 import { assertMentions } from '../../../../../test/mentions.ts'
 import { matchSnapshot } from '../../../../../test/snapshot.ts'
 import { chooseEntrySettings } from './entry-choice.ts'
+import type { Server } from './host-machine.ts'
 import { parseHostOptions } from './host-options.ts'
-import { needlessLayerFiles } from './ssh/image-copies.ts'
-import { parseServerAddress, type Server } from './servers.ts'
+import { parseServerAddress } from './servers.ts'
 import { planSetup, type SetupRequest, sizeNote } from './setup-plan.ts'
+import { needlessLayerFiles } from './ssh/image-copies.ts'
 
 const bare = (number: number, changes: Partial<Server> = {}) =>
   ({

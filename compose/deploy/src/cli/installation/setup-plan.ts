@@ -1,12 +1,6 @@
 /** Decides what each host needs to become a member. Pure. */
-import { BlockList, isIP, isIPv4 } from 'node:net'
-import {
-  familyOf,
-  isInternetAddress,
-  parseListener,
-  publishersOf,
-  withoutBrackets,
-} from 'rollcall-installer/lib/addresses'
+import { isIPv4 } from 'node:net'
+import { parseListener, publishersOf } from 'rollcall-installer/lib/addresses'
 import {
   identityObstacle,
   installationObstacle,
@@ -15,9 +9,10 @@ import {
 } from 'rollcall-installer/lib/admission'
 import { type EntrySettings, entryHostsMax, movesAddress, variableOf } from 'rollcall-installer/lib/entry-settings'
 import { featuresOf } from 'rollcall-installer/lib/env-file'
-import { fail } from 'rollcall-installer/lib/errors'
 import { failForObstacles, type HostFacts } from 'rollcall-installer/remote/facts'
 import { type EntryPoint, recordTarget, visitorAddress } from '../sites/entry-addresses.ts'
+import { type AddressChoice, addressChoices } from './address-choices.ts'
+import type { Site } from './host-machine.ts'
 
 type Candidate = HostFacts & {
   chosenName: string
@@ -46,18 +41,20 @@ interface Role {
   installs: 'docker' | 'compose' | undefined
   joinsGroup: boolean
   isEntry: boolean
-  /** What uses Traefik's ports. */
-  site: { containers: string[]; programs: string[] }
+  site: Site
 }
 
 export interface SetupPlan<Host> {
   hosts: (Host & Role)[]
   others: (Host & Role)[]
+  /** Other addresses for `others` and then `hosts`, in case the ports are blocked at the planned addresses. */
+  alternatives: AddressChoice[]
   /** Creates the cluster, or admits the new hosts. */
   seed: Host & Role
   entry: EntrySettings
   /** The entry point after the change. Has no hosts without Traefik. */
   entryPoint: EntryPoint
+  hasLoadBalancer: boolean
   isSecure: boolean
   hasNetwork: boolean
   isInTunnel: boolean
@@ -68,16 +65,16 @@ export interface SetupPlan<Host> {
 }
 
 export const runsTraefik = ({ settings, cluster }: HostFacts): boolean => settings.TRAEFIK === 'yes' && cluster !== ''
-export const memberAddress = ({ settings }: HostFacts): string => withoutBrackets(settings.PUBLIC_IP ?? '')
 
 /** Fails with the obstacles of all hosts. */
 export function planSetup<Host extends Candidate>(request: SetupRequest<Host>): SetupPlan<Host> {
   const { listed, members, entry } = request
   const entryHosts = chooseEntryHosts(request)
-  const all = [...members, ...listed].map((host): Host & Role => ({
+  const [addresses, ...alternatives] = addressChoices([...members, ...listed], request.subnet)
+  const all = [...members, ...listed].map((host, index): Host & Role => ({
     ...host,
     name: host.cluster ? host.name : host.chosenName || host.name,
-    address: host.cluster ? memberAddress(host) : chooseAddress(host, request),
+    address: addresses[index] ?? '',
     installs: host.hasDocker ? (host.hasCompose ? undefined : 'compose') : 'docker',
     joinsGroup: host.user !== 'root' && !host.isInDockerGroup,
     isEntry: entryHosts.includes(host),
@@ -114,10 +111,12 @@ export function planSetup<Host extends Candidate>(request: SetupRequest<Host>): 
   return {
     hosts,
     others,
+    alternatives,
     predecessor,
     seed,
     entry,
     entryPoint,
+    hasLoadBalancer: request.hasLoadBalancer ?? false,
     isSecure,
     hasNetwork,
     isInTunnel: seed.settings.NETWORK_TUNNEL === 'yes',
@@ -140,42 +139,6 @@ function chooseEntryHosts<Host extends Candidate>({
   // Without options, a member keeps its own settings.
   const added = listed.filter((host) => !runsTraefik(host) && (wantsTraefik || !host.cluster || members.length > 0))
   return [...(wantsTraefik ? present : []), ...added.slice(0, Math.max(0, count))]
-}
-
-function isWithin(address: string, network: string, prefixLength: number): boolean {
-  const list = new BlockList()
-  list.addSubnet(network, prefixLength, `ipv${familyOf(network)}`)
-  return list.check(address, `ipv${familyOf(address)}`)
-}
-
-/** Prefers the members' network, then the address of the SSH login, then the interface of the default route. Empty if no address suits. */
-function chooseAddress(host: Candidate, { listed, members, subnet }: SetupRequest<Candidate>): string {
-  if (subnet) {
-    const [, network = '', length = ''] = /^(.*)\/(\d+)$/.exec(subnet) ?? []
-    if (!isIP(network) || Number(length) > (familyOf(network) === 4 ? 32 : 128))
-      fail(`--subnet: expected a network such as 10.0.0.0/24, received "${subnet}"`)
-    return host.addresses.find(({ address }) => isWithin(address, network, Number(length)))?.address ?? ''
-  }
-  const [member] = [...members, ...listed].filter(({ cluster }) => cluster).map(memberAddress)
-  const family = member
-    ? familyOf(member)
-    : listed.every(({ addresses }) => addresses.some(({ address }) => familyOf(address) === 4))
-      ? 4
-      : 6
-  const rank = ({ address, prefixLength, device }: HostFacts['addresses'][number]): string =>
-    [
-      member && isWithin(member, address, prefixLength),
-      member && isInternetAddress(member) === isInternetAddress(address),
-      address === host.sshAddress,
-      device === host.defaultDevice,
-    ]
-      .map((holds) => (holds ? 0 : 1))
-      .join('')
-  return (
-    host.addresses
-      .filter(({ address }) => familyOf(address) === family)
-      .sort((a, b) => rank(a).localeCompare(rank(b)))[0]?.address ?? ''
-  )
 }
 
 function holdersOf(host: HostFacts, protocol: string, ports: number[]): Role['site'] {
