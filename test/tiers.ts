@@ -47,6 +47,7 @@ export const testRows: readonly TestRow[] = [
   ['compose/deploy/test/restores', 'ci', 'deploy', 120],
   ['compose/deploy/test/{failover,retention}-histories', 'ci', 'deploy', 20],
   ['compose/deploy/test/backup-months', 'ci', 'deploy', 90],
+  ['compose/deploy/test/host-sequences', 'ci', 'install', 40],
   ['compose/deploy/test/shared-{data,failover}', 'ci', 'deploy', 20],
   ['compose/deploy/test/marked-{moves,restores}', 'ci', 'deploy', 15],
   ['compose/deploy/test/mirror-power-cuts', 'ci', 'deploy', 60],
@@ -127,7 +128,7 @@ export const testRows: readonly TestRow[] = [
   ['test/packages/release', 'ci', 'packages'],
   ['test/scripts/{cluster,leave,upgrade}', 'ci', 'install', 25],
   [
-    'test/scripts/{join-*,counting-reporter,leave-*,probes,removed-host,user-files,port-rules,standby-rules}',
+    'test/scripts/{join-*,counting-reporter,leave-*,probes,removed-host,user-files,firewall,port-rules,standby-rules}',
     'ci',
     'install',
     10,

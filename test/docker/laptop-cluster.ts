@@ -146,6 +146,19 @@ export class LaptopCluster extends EntryCluster {
     this.hosts.script(['sh', '-c', script, this.#namespace, program])
   }
 
+  /** Lets this process log in to the hosts as the laptop does. @returns a function that undoes the change */
+  lendSsh(): () => void {
+    const { PATH } = process.env
+    const folder = `${this.folder}/lent`
+    mkdirSync(folder, { recursive: true })
+    const script = `#!/bin/sh\nexec nsenter --net=/run/netns/${this.#namespace} ${this.folder}/bin/ssh "$@"\n`
+    writeFileSync(`${folder}/ssh`, script, { mode: 0o755 })
+    process.env.PATH = `${folder}:${PATH}`
+    return () => {
+      process.env.PATH = PATH
+    }
+  }
+
   setCable(state: 'up' | 'down'): void {
     this.hosts.must(['ip', '-n', this.#namespace, 'link', 'set', 'cable', state])
   }

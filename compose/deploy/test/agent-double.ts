@@ -13,24 +13,30 @@ export class AgentDouble {
   delay: (() => Promise<void>) | undefined
   intercept: Interceptor = () => undefined
   readonly node = new SingleNode()
-  readonly client = new Client({
-    base,
-    fetch: async (url, { method, body = '' }) => {
-      if (this.delay) await this.delay()
-      const target = url.slice(base.length)
-      const fault = this.isDown ? 'unreachable' : this.intercept(`${method} ${target}`)
-      if (fault === 'unreachable') throw new Error('connection refused')
-      if (fault === 'refused')
-        return { status: 500, headers: { get: () => null }, text: async () => 'No cluster leader' }
-      const response = await this.#dispatch(method, target, body as string)
-      if (fault === 'lost') throw new Error('connection reset')
-      return response
-    },
-  })
+  readonly client = this.clientWith(() => undefined)
 
   constructor() {
     const members = this.node.api.members('lan').map((member) => ({ ...member, name: 'host1' }))
     this.node.api.members = () => members
+  }
+
+  /** A client whose requests have faults of their own. */
+  clientWith(interceptor: Interceptor): Client {
+    return new Client({
+      base,
+      fetch: async (url, { method, body = '' }) => {
+        if (this.delay) await this.delay()
+        const target = url.slice(base.length)
+        const request = `${method} ${target}`
+        const fault = this.isDown ? 'unreachable' : (interceptor(request) ?? this.intercept(request))
+        if (fault === 'unreachable') throw new Error('connection refused')
+        if (fault === 'refused')
+          return { status: 500, headers: { get: () => null }, text: async () => 'No cluster leader' }
+        const response = await this.#dispatch(method, target, body as string)
+        if (fault === 'lost') throw new Error('connection reset')
+        return response
+      },
+    })
   }
 
   /** The test's own request, which no fault affects. */

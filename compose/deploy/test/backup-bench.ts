@@ -68,8 +68,8 @@ export class BackupBench extends RollingBench {
   readonly helperCalls: string[] = []
   #interceptHelper: Interceptor = () => undefined
 
-  constructor(world?: BackupBench['world']) {
-    super(composeDouble('5.5'))
+  constructor(world?: BackupBench['world'], hostCount?: number) {
+    super(composeDouble('5.5'), hostCount)
     this.world = world ?? { time: Date.now(), targets: this.rootOf('targets') }
     this.restic = new ResticDouble(this.world.targets, (path) => {
       const host = Object.keys(this.clockErrors).find((name) => path.startsWith(`${this.rootOf(name)}/`))

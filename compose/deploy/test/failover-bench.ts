@@ -11,8 +11,8 @@ export class FailoverBench extends BackupBench {
   readonly oldKernels = new Set<string>()
   readonly #receivers = new Map<string, (datagram: Buffer) => void>()
 
-  constructor(world?: BackupBench['world']) {
-    super(world)
+  constructor(world?: BackupBench['world'], hostCount?: number) {
+    super(world, hostCount)
     this.agent.node.api.peers = () => ['a', 'b', 'c']
   }
 

@@ -55,8 +55,8 @@ export class ProjectBench extends FailoverBench {
   readonly #originals = { now: Date.now, of: HostDisk.of, env: process.env }
 
   /** @param world that of another bench, for a second cluster */
-  constructor(world?: FailoverBench['world']) {
-    super(world)
+  constructor(world?: FailoverBench['world'], hostCount?: number) {
+    super(world, hostCount)
     Date.now = () => this.time
     process.env = {
       ...process.env,

@@ -57,11 +57,7 @@ export function useBench(receive: (bench: ProxyBench) => void): void {
 
 export class ProxyBench {
   readonly clock = new SimulatedClock()
-  readonly engines = [
-    new EngineDouble('host1', this.clock),
-    new EngineDouble('host2', this.clock),
-    new EngineDouble('host3', this.clock),
-  ] as const
+  readonly engines: readonly [EngineDouble, EngineDouble, EngineDouble, ...EngineDouble[]]
   readonly agent = new AgentDouble()
   /** Whether Docker's API runs over HTTP on loopback. A test of connections or of API versions must set this. */
   usesSockets = byEffort(false, true)
@@ -75,6 +71,11 @@ export class ProxyBench {
   /** Runs while a host examines paths. */
   duringExamination = async () => {}
   #directory: string | undefined
+
+  /** @param hostCount from 3 to 9 */
+  constructor(hostCount = 3) {
+    this.engines = Array.from({ length: hostCount }, (_, at) => new EngineDouble(`host${at + 1}`, this.clock)) as never
+  }
 
   /** The hosts that have a container of this service. */
   hostsOf(service: string) {

@@ -70,8 +70,8 @@ export class RollingBench extends ProxyBench {
   /** The containers to which Traefik sends requests. */
   readonly #backends = new Set<ContainerDouble>()
 
-  constructor(compose: Compose) {
-    super()
+  constructor(compose: Compose, hostCount?: number) {
+    super(hostCount)
     this.#compose = compose
     for (const engine of this.engines) engine.onChange = () => this.#observe()
   }

@@ -2,6 +2,8 @@
 import assert from 'node:assert/strict'
 import { spawn } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
+import { SystemLaptop } from '../../../compose/deploy/src/cli/installation/ssh/system-laptop.ts'
+import { machineContract } from '../../../compose/deploy/test/hosts/machine-contract.ts'
 import { assertMentions } from '../../mentions.ts'
 import { Project } from '../deploy/project.ts'
 import { floatingAddress } from '../host-loss/entry-cluster.ts'
@@ -190,5 +192,27 @@ describe('a server with a site that a laptop turns into a cluster', () => {
     )
     assert.deepEqual(voters('host1'), ['host1', 'host3'])
     for (const each of ['host1', 'host3'] as const) await untilPage(each, '404 page not found\n')
+  })
+
+  it('gives a later host Traefik for the load balancer, with a key file for its login', async () => {
+    cluster.wipe('host2')
+    await host('add --identity user root@host2')
+    await untilPage('host2', '404 page not found\n')
+    assertMentions(await cluster.type('cat .docker/rollcall/settings.json'), 'keyFiles')
+  })
+
+  describe('a host over SSH', () => {
+    let endLoan = () => {}
+    before(() => {
+      endLoan = cluster.lendSsh()
+    })
+    after(() => endLoan())
+
+    machineContract(() => ({
+      laptop: new SystemLaptop(),
+      managementToken: cluster.network.managementToken,
+      cutPower: (name) => void hosts.hosts('kill', name),
+      boot: (name) => cluster.boot(name),
+    }))
   })
 })

@@ -14,9 +14,14 @@ import { exited, needs, reported } from '../../../../registry/test/reported-cont
 import { reportCommand } from '../../../../registry/test/web/sample-projects.ts'
 import { SampleSites } from '../../../../registry/test/web/sample-sites.ts'
 import type { ContainerDouble } from '../container-double.ts'
+import type { EngineDouble } from '../engine-double.ts'
 import type { ProjectBench } from '../project-bench.ts'
 
-export async function overviewOf({ agent, engines, time }: ProjectBench): Promise<OverviewShape> {
+export async function overviewOf({
+  agent,
+  engines,
+  time,
+}: Pick<ProjectBench, 'agent' | 'time'> & { engines: readonly EngineDouble[] }): Promise<OverviewShape> {
   // The first server is the leader.
   const hosts = engines.toSorted((one, other) => Number(one.isDown) - Number(other.isDown))
   const identity = { id: '', name: hosts[0]!.name, datacenter: 'dc1', host: '10.0.0.1', port: 8300 }

@@ -7,8 +7,8 @@ interface PlantedBug {
   file: string
   find: string
   replace: string
-  /** Default: the histories without failover. `months` is the simulation in `test/backup-months`. */
-  foundBy?: 'failover' | 'months'
+  /** Default: the histories without failover. `months` is the simulation in `test/backup-months`, and `hosts` is `test/hosts/sequence.ts`. */
+  foundBy?: 'failover' | 'months' | 'hosts'
 }
 
 export const plantedBugs: Record<string, PlantedBug> = {
@@ -181,6 +181,48 @@ export const plantedBugs: Record<string, PlantedBug> = {
     find: 'arrivalAtReceiver(copy, offer, receivedAt)',
     replace: 'receivedAt',
     foundBy: 'months',
+  },
+  'hosts: a reboot checks the quorum only first': {
+    file: 'cli/installation/host-reboot.ts',
+    find: '() => turn.take()',
+    replace: 'async () => undefined',
+    foundBy: 'hosts',
+  },
+  'hosts: a reboot takes no lock': {
+    file: 'cli/installation/reboot-turn.ts',
+    find: "if (turn.state === 'blocked') return turn.obstacle\n    if (turn.state === 'needs-no-lock') return undefined\n    if (!(await this.#lock.acquire()))",
+    replace: "if (turn.state === 'needs-no-lock') return undefined\n    if (false)",
+    foundBy: 'hosts',
+  },
+  'hosts: a removal ignores the quorum': {
+    file: 'cli/installation/removal.ts',
+    find: 'if (!quorum?.ok) fail(',
+    replace: 'if (false) fail(',
+    foundBy: 'hosts',
+  },
+  'hosts: a host leaves with its data': {
+    file: 'cli/installation/evacuation.ts',
+    find: "(await drainHost(cluster, name)) === 'empty'",
+    replace: 'await drainHost(cluster, name)',
+    foundBy: 'hosts',
+  },
+  'hosts: a host leaves with the backups': {
+    file: 'cli/installation/evacuation.ts',
+    find: 'evacuateBackups(cluster, host, others)',
+    replace: 'Promise.resolve()',
+    foundBy: 'hosts',
+  },
+  'hosts: a lost host is abandoned without a restore': {
+    file: 'cli/installation/departure.ts',
+    find: 'restores: true',
+    replace: 'restores: false',
+    foundBy: 'hosts',
+  },
+  'hosts: the plan hides that data has no backup': {
+    file: 'cli/installation/departure.ts',
+    find: 'isLost && !hasBackup',
+    replace: 'false',
+    foundBy: 'hosts',
   },
 }
 

@@ -1,0 +1,8 @@
+/** Random sequences of `init` and `host` commands. `scripts/soak.sh host-sequences` runs more seeds, and `history-bugs` plants bugs. */
+import { byEffort } from '../../../test/effort.ts'
+import { runSequence } from './hosts/sequence.ts'
+
+describe('a random sequence of host commands', () => {
+  for (let seed = 1; seed <= byEffort(20, 60); seed++)
+    it(`costs neither the quorum nor data with seed ${seed}`, () => runSequence(seed))
+})
