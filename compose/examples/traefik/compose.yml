@@ -1,6 +1,6 @@
 # One Traefik for the containers of all hosts: docs/guides/traefik.md.
 #
-#   ACME_EMAIL=you@example.com docker-compose up -d        on the host that your sites' DNS names point to
+#   ACME_EMAIL=EMAIL docker-compose up -d        on the host that your sites' DNS names point to
 #
 # Traefik queries the local agent at the docker0 address, and reaches the sites through the private network (scripts/join.sh --network).
 # Without that network, remove `networks` from both files, and publish the port of each site.
