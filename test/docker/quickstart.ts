@@ -77,7 +77,9 @@ describe('the quickstart', () => {
     counter.write('compose.override.yaml', blockOf('yaml'))
     const type = async (command: string) => {
       // Without a terminal, init cannot ask for confirmation.
-      const output = await cluster.operate(`cd ${counter.directory} && ${command.replace(' init ', ' init --yes ')}`)
+      const output = await cluster.operate(
+        `cd ${counter.directory} && ${command.replace(' init ', ' init --yes ').replace('EMAIL', 'you@example.com')}`,
+      )
       return { code: 0, output }
     }
     const steps = stepsOf(page)

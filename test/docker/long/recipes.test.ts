@@ -60,7 +60,9 @@ function newSiteTests(): void {
   it('set up rented servers', async () => {
     shop.write('hook.env', `${rented.take('HCLOUD_TOKEN')}HCLOUD_ENDPOINT=${providerEndpoint}\n`)
     const servers = Object.fromEntries(names.map((host, index) => [`203.0.113.${index + 1}`, addresses[host]]))
-    await run(`export ${cluster.pebble.variables}\n${rented.take('init', { ...servers, '10.0.0.0': '10.0.77.0' })}`)
+    await run(
+      `export ${cluster.pebble.variables}\n${rented.take('init', { ...servers, '10.0.0.0': '10.0.77.0', EMAIL: 'you@example.com' })}`,
+    )
     for (const host of names) assert.match(hosts.type(host, 'cat /opt/rollcall/compose/.env'), /^NETWORK_MTU=1370$/m)
   })
 
