@@ -7,7 +7,7 @@ const mayParse = [
   /^registry\/src\/(formats\/(json-text|filter-expression)|http\/json\/decode-json)\.ts$/,
   // Output of Docker, the kernel and Rollcall's own programs.
   /^registrator\/src\/(docker|network|starter)\//,
-  /^compose\/deploy\/src\/(cli\/(access\/members|installation\/image-copies)|engine\/engine|helper\/.*|recovery\/.*|resources\/images\/transfers|proxy\/(docker-cli|.*-routes))\.ts$/,
+  /^compose\/deploy\/src\/(cli\/(access\/members|installation\/ssh\/(image-copies|ssh-machine))|engine\/engine|helper\/.*|recovery\/.*|resources\/images\/transfers|proxy\/(docker-cli|.*-routes))\.ts$/,
   /^registry\/src\/(agent\/security|certificates|cli\/doctor|client|io|web\/browser)\//,
   /^registry\/src\/(agent\/acl\/primary-reader|api\/secrets|cli\/commands\/shared\/admission-request|http\/(wan-addresses|endpoints\/usage))\.ts$/,
   // Text that a reader checked before it was stored, and archives.

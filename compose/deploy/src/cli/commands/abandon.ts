@@ -34,7 +34,7 @@ import { table } from './tables.ts'
 const alive = 1
 const leaderTimeout = 10_000
 
-export interface Abandonment {
+interface Abandonment {
   name: string
   isConfirmed: boolean
   /** Restores the backups, and recreates the containers on other hosts. */

@@ -92,7 +92,7 @@ export type Contact =
   | { way: 'tunnel'; memberAddress: string; port: number }
 
 /** What a new host takes from the host that it replaces. */
-export interface InheritedRole {
+interface InheritedRole {
   /** The value of NETWORK_PROJECTS. */
   projects: string
   votes: boolean
