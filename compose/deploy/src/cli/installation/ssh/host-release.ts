@@ -50,7 +50,7 @@ export const findRelease = (archive: string | undefined): HostRelease =>
   archive ? archivedRelease(resolve(archive)) : packagedRelease()
 
 function packagedRelease(): HostRelease {
-  const folder = join(realpathSync(process.argv[1] ?? ''), '../../../hosts')
+  const folder = join(realpathSync(process.argv[1] ?? ''), '../../hosts')
   if (!existsSync(`${folder}/context/dist/sources`))
     fail(
       'this copy of the plugin has no files for hosts; install the npm package rollcall-VERSION.tgz, or pass --archive rollcall-docker-VERSION.tar. To upgrade a host from a clone, run scripts/upgrade.sh there',
