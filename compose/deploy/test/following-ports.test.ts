@@ -94,6 +94,14 @@ describe('the label rollcall.publish', function () {
       assertMentions(warning ?? '', 'reach 53/udp through', 'private address')
     })
 
+    it("warns that port 22 usually belongs to the hosts' SSH servers", async () => {
+      assertMentions(
+        await bench.apply({ git: following('22', { target: 22, published: '22' }) }),
+        'SSH server',
+        '222:22',
+      )
+    })
+
     it("binds port 53 beside the agent's port, also after a takeover", async () => {
       for (const host of ['host1', 'host2', 'host3'] as const)
         bench.containerOn(host, 'network')!.Ports = [

@@ -3,7 +3,7 @@
 import { print } from 'registrator/print'
 import type { Cluster } from '../../engine/cluster.ts'
 import { dataSettingsOf } from '../../model/data-settings.ts'
-import { clientAddressWarnings } from '../../model/placement/following-ports.ts'
+import { newPortWarnings } from '../../model/placement/following-ports.ts'
 import type { Placement } from '../../model/placement/placement-shapes.ts'
 import { unsupportedKeys } from '../../model/placement/unsupported.ts'
 import { describeRevision } from '../../model/revision.ts'
@@ -174,7 +174,7 @@ export async function previewProject(resources: Resources, local: LocalProject):
       ...warnings,
       ...versions,
       ...failoverWarnings(state, local, standbys),
-      ...clientAddressWarnings(local, state.containers),
+      ...newPortWarnings(local, state.containers),
       ...dataWarnings,
       ...(await publicDatabaseWarnings(resources, local, (name) => Object.values(services[name]?.replicas ?? {}))),
       ...(await shareWarnings(planner, local, standbys, services)),

@@ -3,7 +3,7 @@
 import { Refusal } from '../../model/errors.ts'
 import { hasSchedule } from '../../model/jobs/job-labels.ts'
 import { composeIdentity } from '../../model/labels.ts'
-import { clientAddressWarnings } from '../../model/placement/following-ports.ts'
+import { newPortWarnings } from '../../model/placement/following-ports.ts'
 import type { ServicePlacement } from '../../model/placement/placement-shapes.ts'
 import { backupObstacles } from '../../operations/backups/backup-obstacles.ts'
 import type { UnitChoice } from '../../operations/failover/standby-choices.ts'
@@ -82,7 +82,7 @@ async function checkedPlacement(
   }
   if (command !== 'up') return { placed, standbys }
   for (const warning of failoverWarnings(state, local, standbys)) deployment.warn(warning)
-  for (const warning of clientAddressWarnings(local, state.containers)) deployment.warn(warning)
+  for (const warning of newPortWarnings(local, state.containers)) deployment.warn(warning)
   for (const warning of await modeWarnings(recovery, local, selected, standbys)) deployment.warnEachTime(warning)
   for (const warning of await shareWarnings(deployment.planner, local, standbys, placed)) deployment.warn(warning)
   context.images.composeLabels.outdatedIds = outdatedContainers(state, local).map(({ container }) => container.Id)

@@ -97,7 +97,7 @@ export function nonForwardingHostWarnings({ project, hosts }: PlacementInput): s
 }
 
 /** Warns once, when a port begins to follow its service. @param existing the project's containers */
-export function clientAddressWarnings(
+export function newPortWarnings(
   { project, services }: { project: ComposeProject; services: readonly string[] },
   existing: readonly { container: { Labels: Labels } }[],
 ): string[] {
@@ -107,7 +107,9 @@ export function clientAddressWarnings(
       (port) => !own.some(({ container }) => isFollowing(container.Labels, port)),
     )
     if (added.length === 0) return []
-    return `clients that reach ${listOf(added.map(portText))} through another host appear to ${name} with a private address in 10.210.0.0/15. Make sure that ${name} neither trusts nor bans clients by their address: a mail server or a DNS resolver that serves private networks would then serve everybody.`
+    const addresses = `clients that reach ${listOf(added.map(portText))} through another host appear to ${name} with a private address in 10.210.0.0/15. Make sure that ${name} neither trusts nor bans clients by their address: a mail server or a DNS resolver that serves private networks would then serve everybody.`
+    const ssh = `${name} cannot start on a host whose SSH server has port 22. Unless you have moved those servers to another port, publish "222:22", and write 222 in ${publishLabel}.`
+    return added.some((port) => portText(port) === '22/tcp') ? [ssh, addresses] : addresses
   })
 }
 
