@@ -98,6 +98,24 @@ describe('the host commands', () => {
         assert.deepEqual(bench.strangers(), [])
       })
 
+    it('say that a misspelled name has removed no host', async () => {
+      await bench.expectHosts(`init --yes ${threeHosts} root@host4`)
+      const output = await bench.expectHosts('host replace --yes hots1 root@host4')
+      assertMentions(output, 'hots1 is not a member')
+      assert.doesNotMatch(output, /Replaced/)
+    })
+
+    it('name the host whose agent does not answer the last check', async () => {
+      await bench.expectHosts(`init --yes ${threeHosts}`)
+      whenPrinted('] Uninstall', () => bench.cutPower('host2'))
+      assertMentions(await bench.expectHosts('host remove --yes host2', 1), 'the agent of host2')
+    })
+
+    it('remind of the load balancer when an entry host leaves', async () => {
+      await bench.expectHosts(`init --yes --load-balancer ${threeHosts}`)
+      assertMentions(await bench.expectHosts('host remove --dry-run host2'), 'host2 out of your load balancer')
+    })
+
     it('say how to start the services whose data had no backup', async () => {
       await bench.expectHosts(`init --yes ${threeHosts}`)
       await bench.apply({ db: { image: 'db:1', volumes: ['rows:/rows'] } })

@@ -147,6 +147,8 @@ describe('ssh key files', () => {
     const withVariable = ['$', '{HOME}'].join('')
     writeFileSync(file(withVariable), readFileSync(file('user')), { mode: 0o600 })
     refuses(withVariable, 'rename')
+    writeFileSync(file('windows'), readFileSync(file('user'), 'utf8').replaceAll('\n', '\r\n'), { mode: 0o600 })
+    refuses('windows', 'line endings')
     chmodSync(file('user'), 0o644)
     refuses('user', 'chmod 600')
     assert.throws(() => taken('-i'), mentioning('requires a value'))

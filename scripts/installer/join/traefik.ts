@@ -199,7 +199,7 @@ function sayAddress(host: Installation, { floatingIp, hook, email }: EntryPlan):
   else if (hook) say('Traefik serves the websites of all hosts, and one healthy entry host runs the entry hook')
   else if (email)
     say(
-      'Traefik serves the websites of all hosts over HTTPS; their domain names must resolve to this host, and ports 80 and 443 must be reachable',
+      'Traefik serves the websites of all hosts over HTTPS; their domain names must resolve to this host or to your load balancer, and ports 80 and 443 must be reachable',
     )
   else
     say(

@@ -24,14 +24,17 @@ export function checkAccountEmail(
 ): string | undefined {
   const server = /\.caserver=(\S+)/i.exec(traefikOptions)?.[1] ?? acmeServer
   const usesLetsEncrypt = !server || URL.parse(server)?.hostname.endsWith('.letsencrypt.org')
-  const reason = email && usesLetsEncrypt ? reasonOfRefusal(email.replace(/.*@/, '').toLowerCase()) : undefined
+  const reason = email && usesLetsEncrypt ? reasonOfRefusal(email) : undefined
   if (reason === undefined) return undefined
   const refusal = `Let's Encrypt refuses the email address "${email}", because ${reason}`
   if (!hasEmail) fail(`--https: ${refusal}. Replace it with your own email address`)
   return `${refusal}. Your sites get no certificates until you pass your own email address to --https`
 }
 
-function reasonOfRefusal(domain: string): string | undefined {
+function reasonOfRefusal(email: string): string | undefined {
+  const mailbox = email.replace(/@[^@]*$/, '')
+  const domain = email.replace(/.*@/, '').toLowerCase()
+  if (/:|\.\.|^\.|\.$/.test(mailbox)) return `"${mailbox}" is not the name of a mailbox`
   if (exampleDomains.includes(domain)) return `${domain} is only a placeholder`
   return domainName.test(domain) && !privateSuffix.test(domain) ? undefined : `${domain} is not a public domain name`
 }

@@ -43,7 +43,9 @@ export function withKeyAdvice(message: string, keyFiles: KeyFiles | undefined): 
   const configuration = 'IdentityFile and "IdentitiesOnly yes" for this host in ~/.ssh/config.'
   return [
     message.replace(/\.?$/, '.'),
-    ...(usable.length > 0 ? [`The login also failed with ${usable.join(', ')}.`] : []),
+    ...(usable.length > 0
+      ? [`The login also failed with ${usable.join(', ')}. If a key has a passphrase, load the key with ssh-add.`]
+      : []),
     ...problems.map((problem) => `Note that ${problem}.`),
     keyFiles
       ? `Pass the right key with --identity FILE to init, connect or host add, or set ${configuration}`

@@ -96,6 +96,8 @@ function problemOf(file: string): string | undefined {
     if (/^(ssh|ecdsa|sk)-\S+ AAAA|BEGIN .*PUBLIC KEY/.test(content))
       return `${subject} is a public key; pass the private key, which usually has the same name without ".pub"`
     if (!content.includes('PRIVATE KEY-----')) return `${subject} is not a private key in OpenSSH's format or in PEM`
+    if (content.includes('OPENSSH PRIVATE KEY-----\r'))
+      return `${subject} has Windows line endings, which ssh cannot read; run: perl -pi -e 's/\\r$//' ${shellQuoted(file)}`
     if (stats.uid === process.getuid?.() && (stats.mode & 0o077) !== 0)
       return `${subject} is open to other users, so ssh ignores the file; run: chmod 600 ${shellQuoted(file)}`
     return undefined

@@ -25,6 +25,8 @@ export interface Departure {
   server: Server | undefined
   /** Without a `server`, false means that an earlier run has removed the host. */
   isLost: boolean
+  /** The name is misspelled, or an earlier run has removed every trace of the host. */
+  isUnknown: boolean
   /** A host whose agent has left in an interrupted run. */
   remnant: Server | undefined
   /** Set by the phases if `abandon` could not restore everything. */
@@ -56,7 +58,8 @@ export const examineDeparture = (
       const { address = '' } =
         (!isReplaced && (await readMembers(registry)).find((member) => member.name === name)) || {}
       const url = readSettings(process.env)?.hosts.find((host) => host.name === name)?.url
-      if (!url && !abandoned.includes(name) && !takesName && !successor?.cluster) hostNamed(cluster, name)
+      const isUnlisted = !url && !abandoned.includes(name) && !takesName
+      if (isUnlisted && !successor?.cluster) hostNamed(cluster, name)
       const { value: gossip } = await inRegistry(() => registry.agent.members())
       const runs = (host: string): boolean => gossip.some(({ Name, Status }) => Name === host && Status === alive)
       const isAlive = address !== '' && runs(name)
@@ -93,6 +96,7 @@ export const examineDeparture = (
       )
       return {
         ...{ name, address, server, isLost, remnant, remaining, abandoned, lacksQuorum },
+        isUnknown: isUnlisted && address === '',
         isOnlyProxy: proxies.length > 0 && proxies.every(({ Node }) => Node === name),
         notes: await dataNotes(cluster, name, isLost, isAlive),
         isAt: (other) => other.url === url || other.addresses.some((each) => each.address === address),

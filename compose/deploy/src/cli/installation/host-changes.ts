@@ -114,6 +114,8 @@ export async function removeHost(laptop: Laptop, options: HostOptions): Promise<
     notes.push(
       `Warning: only ${name} runs Traefik, so your sites are down until you run "docker rollcall init --https EMAIL" with the remaining hosts.`,
     )
+  if (server && runsTraefik(server) && hasLoadBalancer(options, [server]))
+    notes.push(`Take ${name} out of your load balancer before you continue.`)
   const disconnection = disconnectionPhase(laptop, departure)
   const protection = phase(protectionTitle, () => laptop.withCluster(restoreProtection))
   const phases = [
@@ -208,7 +210,9 @@ export async function replaceHost(laptop: Laptop, options: HostOptions): Promise
   if (!(await reviewAndApply(options, phases.flat(), [...departure.notes, ...setup.notes]))) return 0
   requireRestored(departure)
   print(
-    `Replaced ${name}.${isSameMachine ? '' : ` In your Compose files, change any label or constraint that names ${name}.`}`,
+    departure.isUnknown
+      ? `${name} is not a member, so this run has removed no host. The cluster has ${namesOf(staying)}.`
+      : `Replaced ${name}.${isSameMachine ? '' : ` In your Compose files, change any label or constraint that names ${name}.`}`,
   )
   return survives ? 0 : 3
 }

@@ -63,7 +63,7 @@ async function requireSafeRemoval({ machine, name }: Server): Promise<void> {
   const relay = await machine.ask('relay-risk', { host: name })
   if (relay?.ok === false) fail(relay.obstacle)
   const quorum = await machine.ask('removal-risk', { host: name })
-  if (!quorum?.ok) fail(quorum?.obstacle ?? 'the cluster has no leader')
+  if (!quorum?.ok) fail(quorum?.obstacle ?? `the agent of ${name} does not respond, or the cluster has no leader`)
 }
 
 /** The user may lack the permission to write the settings, and the next upgrade corrects them too. */

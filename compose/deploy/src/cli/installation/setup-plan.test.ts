@@ -191,6 +191,8 @@ describe('the options of init', () => {
     ]
     for (const domain of [...domains, 'a.com.', 'a_b.com', 'bücher.de'])
       assertMentions(await refusal(entryOf(`--https me@${domain}`)), `me@${domain}`, 'your own email address')
+    for (const email of ['mailto:me@test.de', 'a..b@test.de'])
+      assertMentions(await refusal(entryOf(`--https ${email}`)), email, 'your own email address')
     for (const domain of ['mail.example.com', 'test.de', 'xn--bcher-kva.de', 'A-1.CO.UK'])
       assert.equal((await entryOf(`--https me@${domain}`)).email, `me@${domain}`)
   })
