@@ -36,7 +36,9 @@ export async function spreadRevisions(
       others.filter((name) => !drained.has(name)),
       members,
     )
-    const wanted = candidates.slice(0, Math.max(2, own.length))
+    // An unreachable host without a copy cannot be one of the two holders.
+    const canHold = (name: string): boolean => members.includes(name) || reachable.some((host) => host.name === name)
+    const wanted = union(own, candidates.filter(canHold).slice(0, 2))
     const missing = reachable.filter(({ name }) => wanted.includes(name) && !entry.hosts.includes(name))
     try {
       const stored = missing.length > 0 ? await deployment.revisionFiles.read(number, service, entry, true) : undefined
