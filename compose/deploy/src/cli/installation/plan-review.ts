@@ -1,5 +1,6 @@
 /** Shows a plan, asks, and applies its phases with progress. */
 import { print, printError } from 'registrator/print'
+import { UnexpectedAnswer, Unreachable } from 'registry/client'
 import { Failure } from 'rollcall-installer/lib/errors'
 import { listPhases, type Phase } from 'rollcall-installer/lib/phases'
 import { during } from '../../engine/activities.ts'
@@ -20,7 +21,7 @@ export async function reviewAndApply(
   for (const [index, { title, apply }] of phases.entries()) {
     printError(`[${index + 1}/${phases.length}] ${title}`)
     await during(`Step ${index + 1} of ${phases.length}`, async () => apply()).catch((error) => {
-      if (!(error instanceof Failure || error instanceof PluginError)) throw error
+      if (![Failure, PluginError, Unreachable, UnexpectedAnswer].some((kind) => error instanceof kind)) throw error
       throw new Refusal(`${error.message}\nStep ${index + 1} of ${phases.length} did not finish. ${advice()}`)
     })
   }
