@@ -28,6 +28,11 @@ export class DataModel {
     return this.#bench.find('db')?.host
   }
 
+  /** `up` refuses a backup that no other host can receive. */
+  get hostsMin(): number {
+    return this.#protection === 'backups' ? 2 : 1
+  }
+
   hasLost(name: string): boolean {
     return this.#lost.has(name)
   }

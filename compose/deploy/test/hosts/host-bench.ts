@@ -300,12 +300,18 @@ export class HostBench extends ProjectBench {
     this.after(bootDuration, () => this.servers.get(server.name) === server && !server.isUp && this.boot(server.name))
   }
 
-  /** What join.sh does with new images. @param transmit throws if the connection is lost, which ends the script */
-  async upgrade(server: ServerDouble, transmit = (): void => {}): Promise<void> {
+  /**
+   * What join.sh does with new images. With fewer than three voters, the script warns that writes will fail, and continues.
+   * @param transmit throws if the connection is lost, which ends the script
+   * @param readsWarning whether a user runs the script directly, without a plan that must have that warning
+   */
+  async upgrade(server: ServerDouble, { transmit = (): void => {}, readsWarning = false } = {}): Promise<void> {
+    let isWarned = false
     const request = { host: server.name, purpose: 'upgrade', seconds: 900 } as const
     const lock = new TurnLock(async (question, args) => this.membership.answer(question, args), request)
     for (let seconds = 0; ; seconds += 20) {
       const turn = this.membership.answer('await-turn', request)!
+      isWarned = readsWarning && turn.state === 'needs-no-lock' && this.membership.voters.length < 3
       if (turn.state === 'needs-no-lock' || (turn.state === 'needs-lock' && (await lock.acquire()))) break
       if (seconds >= 60)
         fail(`scripts/join.sh failed on ${server.name}: stopped waiting. Nothing was changed on this host`)
@@ -315,9 +321,11 @@ export class HostBench extends ProjectBench {
     this.#stopsPending++
     await this.pause(tick)
     this.#stopsPending--
-    void this.#keepingQuorum(`the upgrade of ${server.name}`, () => {
+    const stop = (): void => {
       server.isAgentRunning = false
-    })
+    }
+    if (isWarned) stop()
+    else void this.#keepingQuorum(`the upgrade of ${server.name}`, stop)
     await this.pause(agentRestartDuration)
     Object.assign(server, { agent: server.images, isAgentRunning: true })
     await lock.release()

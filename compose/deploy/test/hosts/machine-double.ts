@@ -241,7 +241,7 @@ export class MachineDouble implements HostMachine {
   async #complete(): Promise<void> {
     const { server } = this
     if (!server.agent) throw new Error(`${server.name} is not a member`)
-    if (server.agent !== server.images) await this.#bench.upgrade(server, () => this.#transmit())
+    if (server.agent !== server.images) await this.#bench.upgrade(server, { transmit: () => this.#transmit() })
     if (!this.#bench.membership.hasQuorum) fail(`scripts/join.sh failed on ${server.name}: no leader`)
   }
 }

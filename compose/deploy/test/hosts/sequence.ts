@@ -60,7 +60,7 @@ class Sequence {
   }
 
   async run(length: number): Promise<void> {
-    const first = this.#spares.slice(0, this.#pick([1, 2, 3, 3, 3, 4]))
+    const first = this.#spares.slice(0, Math.max(this.#data.hostsMin, this.#pick([1, 2, 3, 3, 3, 4])))
     await this.#achieve({ line: `init --yes ${logins(first)}`, joining: first })
     await this.#data.deploy()
     for (let step = 0; step < length; step++) {
@@ -183,6 +183,10 @@ class Sequence {
   /** @returns the next command */
   async #follow(line: string, error: string): Promise<string> {
     if (error.includes('then add --recover')) return line.replace('--yes', '--yes --recover')
+    if (error.includes("Allow these ports between the hosts in your provider's firewall")) {
+      this.#note("the provider's firewall is opened")
+      for (const server of this.#bench.servers.values()) server.provided.filtered = []
+    }
     const advised = advisedCommands(error)
     const rest = advised.find((each) => each.startsWith('host reboot'))
     if (rest) return rest.replace('reboot', 'reboot --yes')
@@ -244,7 +248,7 @@ class Sequence {
         bench.cutPower(other)
       } else if (kind === 'upgrade' && other && bench.membership.voters.length >= 3) {
         this.#note('another user upgrades a host', other)
-        this.#otherUpgrade = bench.upgrade(bench.server(other)).catch(() => {})
+        this.#otherUpgrade = bench.upgrade(bench.server(other), { readsWarning: true }).catch(() => {})
       } else if (kind === 'loss' && leaving && bench.server(leaving).agent && this.#canLose(leaving)) {
         this.#note('the leaving host is lost', leaving)
         this.#lose(leaving)
