@@ -3,9 +3,10 @@ import { byEffort } from '../../../test/effort.ts'
 import { runSequence } from './hosts/sequence.ts'
 
 describe('a random sequence of host commands', () => {
-  for (let seed = 1; seed <= byEffort(20, 60); seed++)
+  for (let seed = 1; seed <= byEffort(15, 60); seed++)
     it(`costs neither the quorum nor data with seed ${seed}`, () => runSequence(seed))
 
+  it('refuses a removal that would cost the quorum', () => runSequence(19))
   it('gets advice instead of a crash if the connection is lost while the networks are read', () => runSequence(67))
   it('keeps two copies of a revision while the host of its container is unreachable', () => runSequence(107))
 })
