@@ -55,6 +55,11 @@ describe('docker rollcall notify', () => {
     assert.deepEqual(settings(), ['json', 'json', 'json'])
   })
 
+  it('names the format that it has guessed if the test fails', async () => {
+    assertMentions(await bench.expect('notify https://wrong.invalid/hook', 1), 'format json', '--format', 'slack')
+    assert.doesNotMatch(await bench.expect('notify --format slack https://wrong.invalid/hook', 1), /guessed/)
+  })
+
   it('names an unreachable host, which gets the settings from `protect`', async () => {
     bench.cutPower('host1')
     assertMentions(await bench.expect('notify --format slack http://chat.invalid/a', 1), 'host1')

@@ -13,13 +13,15 @@ const noSettings: NotifySettings = { version: 0, url: '', webhookFormat: 'json',
 
 /** Exits with status 1 if a host lacks the settings. */
 export async function notify(cluster: Cluster, args: string[], resources = resourcesOf(cluster)): Promise<number> {
-  const changes = await requestedChanges(args)
+  const { changes, isFormatGuessed } = await requestedChanges(args)
   let known = await readNotifySettings(resources)
   if (Object.keys(changes).length > 0) {
     const former = known.newest ?? noSettings
     // An unreachable host may have a higher number than the reachable hosts.
     const version = Math.max(former.version + 1, Date.now())
-    if (changes.url || changes.heartbeatUrl) await tryUrls(resources, former, { ...noSettings, ...changes }, version)
+    const trial = { ...noSettings, ...changes }
+    const advice = isFormatGuessed ? formatAdvice(trial.webhookFormat) : 'Check the URL'
+    if (changes.url || changes.heartbeatUrl) await tryUrls(resources, { ...former, version, trial }, advice)
     known = { newest: { ...former, ...changes, version: version + 1 }, current: [] }
   }
   const isComplete = await spreadNotifySettings(resources, known)
@@ -32,22 +34,24 @@ export async function notify(cluster: Cluster, args: string[], resources = resou
 }
 
 /** The previous URLs stay in use during the test, so neither a failure nor an interruption ends the notifications. */
-async function tryUrls(
-  resources: Resources,
-  former: NotifySettings,
-  trial: NotifySettings,
-  version: number,
-): Promise<void> {
+async function tryUrls(resources: Resources, settings: NotifySettings, advice: string): Promise<void> {
   const host = await resources.hosts.primary()
-  const failure = await applyNotifySettings(resources, host, { ...former, version, trial }).then(
-    (reason) => reason && `on ${host.name}, ${reason}. Check the URL`,
+  const failure = await applyNotifySettings(resources, host, settings).then(
+    (reason) => reason && `on ${host.name}, ${reason}. ${advice}`,
     messageOf,
   )
   if (failure) throw new Refusal(`${failure}. The settings are unchanged.`)
-  if (trial.url) print(`${host.name} has sent a test notification.`)
+  if (settings.trial?.url) print(`${host.name} has sent a test notification.`)
 }
 
-async function requestedChanges(args: readonly string[]): Promise<Partial<NotifySettings>> {
+function formatAdvice(guessed: WebhookFormat): string {
+  const others = webhookFormats.filter((format) => format !== guessed).join(' or ')
+  return `Check the URL and the format. Rollcall has guessed the format ${guessed}; for another format, add --format with ${others}. A chat that expects the field "text" needs the format slack`
+}
+
+async function requestedChanges(
+  args: readonly string[],
+): Promise<{ changes: Partial<NotifySettings>; isFormatGuessed: boolean }> {
   const words = args.flatMap((word) => /^(--[^=]+)=(.*)$/s.exec(word)?.slice(1) ?? word)
   const lines = words.includes('-')
     ? (await lendTerminal('exclusive', () => text(process.stdin))).trim().split(/\s*\n\s*/)
@@ -66,10 +70,11 @@ async function requestedChanges(args: readonly string[]): Promise<Partial<Notify
       `--format is ${isWebhookUrl(values.format) ? 'a URL' : JSON.stringify(values.format)}; expected one of ${webhookFormats.join(', ')}`,
     )
   if (format && operands[0] === undefined) throw new UsageError('--format requires the URL of the receiver')
-  return {
+  const changes: Partial<NotifySettings> = {
     ...(operands[0] !== undefined && receiverAt(urlIn(operands[0], 'the receiver'), format)),
     ...(values.heartbeat !== undefined && { heartbeatUrl: urlIn(values.heartbeat, 'the heartbeat') }),
   }
+  return { changes, isFormatGuessed: Boolean(changes.url) && format === undefined }
 }
 
 /** '' for `off`. */
