@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { assertMentions } from '../../../../../test/mentions.ts'
 import { matchSnapshot } from '../../../../../test/snapshot.ts'
 import type { ComposeService } from '../placement/compose-project.ts'
 import { unsupportedKeys } from '../placement/unsupported.ts'
@@ -18,6 +19,11 @@ describe('the labels of a scheduled job', () => {
   it('refuse an abbreviation that names another time zone than its users expect', () => {
     for (const zone of ['BST', 'ist', 'EST']) assert.match(`${faultsOf(scheduled('@daily', zone))}`, /abbreviation/)
     for (const zone of ['utc', 'GMT', 'CET']) assert.deepEqual(faultsOf(scheduled('@daily', zone)), [])
+  })
+
+  it('name the label for a time zone that precedes the expression', () => {
+    for (const schedule of ['CRON_TZ=Asia/Tokyo 0 9 * * *', ' tz="Asia/Tokyo"\n0 9 * * *'])
+      assertMentions(faultsOf(scheduled(schedule)), '"0 9 * * *"', 'rollcall.schedule.timezone: Asia/Tokyo')
   })
 
   it('explain each mistake', () => {

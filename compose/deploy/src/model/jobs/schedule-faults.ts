@@ -39,6 +39,9 @@ export function meantScheduleLabel(label: string): string | undefined {
 }
 
 function expressionFault(expression: string): string | undefined {
+  const [, timezone, fields] = /^\s*(?:CRON_)?TZ=["']?([\w/+-]+)["']?\s+(.+)/is.exec(expression) ?? []
+  if (fields !== undefined)
+    return `expected no time zone in the expression. Write ${JSON.stringify(fields.trim())}, and add the label ${timezoneLabel}: ${timezone}`
   const expected =
     'expected five cron fields (minute, hour, day, month, weekday), such as "30 3 * * *", or a name such as "@daily"'
   try {
