@@ -43,6 +43,10 @@ describe('a published database', () => {
     assert.deepEqual(warningsIn(await bench.apply({ db: postgres({ host_ip: '127.0.0.1' }) })), [])
   })
 
+  it('is harmless in a scheduled job, whose runs publish no ports', async () => {
+    assert.deepEqual(await plannedWarnings({ dump: { ...postgres(), labels: { 'rollcall.schedule': '@daily' } } }), [])
+  })
+
   it('is named by an up that fails for another service', async () => {
     bench.engines[1].failing = /\/start$/
     assert.equal(warningsIn(await bench.apply({ db: postgres(), web: { host: 'host2' } }, 1)).length, 1)

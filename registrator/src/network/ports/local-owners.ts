@@ -1,4 +1,5 @@
 /** This host's deployed containers whose ports follow their service, from Docker's answers. Pure. */
+import { scheduleLabel } from 'registry/container-reports'
 import { isProjectName } from 'registry/projects'
 import { generationOf } from 'registry/replacements'
 import { nameserversLabel } from 'registry/spanning-networks'
@@ -39,6 +40,8 @@ export function localPortOwners(
     const { project = '', isOneOff = false } = composeServiceOf({ labels }) ?? {}
     // The plugin has checked and reserved only the ports of the containers that it has created.
     if (!(publishLabel in labels) || !(nameserversLabel in labels) || isOneOff) return []
+    // The container of a scheduled job never starts.
+    if (scheduleLabel in labels) return []
     const ports = boundPorts(container, parsePorts(labels[publishLabel] ?? '').ports.slice(0, followingPortsMax))
     if (ports.length === 0) return []
     const attachment = attachmentsOf(attachedNetworks(container, networks)).find(({ isDefault }) => isDefault)

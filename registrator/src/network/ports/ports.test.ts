@@ -88,6 +88,11 @@ describe('the label rollcall.publish', () => {
     assert.deepEqual(readPortOwners(meta), [])
   })
 
+  it('is ignored on the container of a scheduled job', async () => {
+    const { meta } = await entryWith(2, server('10.216.0.130', { 'rollcall.schedule': '@daily' }))
+    assert.deepEqual(readPortOwners(meta), [])
+  })
+
   it('never takes a port of the cluster, whatever a host announces', async () => {
     const { ports } = parsePorts('8300 51820/udp 222')
     const meta = withPortOwners({}, [{ name: 'a', project: '', generation: 0, state: 'ready', ports }])

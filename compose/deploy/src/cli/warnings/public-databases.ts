@@ -9,6 +9,7 @@ import {
 } from 'registry/public-databases'
 import type { Cluster } from '../../engine/cluster.ts'
 import type { Labels } from '../../model/docker-shapes.ts'
+import { hasSchedule } from '../../model/jobs/job-labels.ts'
 import { union } from '../../model/lists.ts'
 import type { ComposeService } from '../../model/placement/compose-project.ts'
 import { isFollowing } from '../../model/placement/following-ports.ts'
@@ -24,6 +25,7 @@ export async function publicDatabaseWarnings(
 ): Promise<string[]> {
   const databases = services.flatMap((name) => {
     const service = project.services[name] ?? {}
+    if (hasSchedule(service.labels)) return []
     return declaredPortsOf(service).map((port) => ({ name, port: withReach(port, service.labels) }))
   })
   if (databases.length === 0) return []

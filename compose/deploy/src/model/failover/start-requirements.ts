@@ -1,6 +1,7 @@
 /** What a host needs, apart from the data, to create and start the containers of a plan. Pure. */
 import { posix } from 'node:path'
 import type { ContainerRequest, Volume } from '../docker-shapes.ts'
+import { hasSchedule } from '../jobs/job-labels.ts'
 import { union } from '../lists.ts'
 import type { PublishedPort } from '../placement/ports.ts'
 import { requestedMounts } from '../requested-project.ts'
@@ -13,9 +14,9 @@ export function imagesOf({ Image, HostConfig }: ContainerRequest): string[] {
   return [Image, ...volumes]
 }
 
-/** Leaves out ranges and ports that Docker chooses. */
-export function publishedPortsOf({ name, request: { HostConfig } }: PlannedContainer): PublishedPort[] {
-  if (HostConfig.NetworkMode === 'host') return []
+/** Leaves out ranges, ports that Docker chooses, and the ports of a scheduled job. */
+export function publishedPortsOf({ name, request: { HostConfig, Labels } }: PlannedContainer): PublishedPort[] {
+  if (HostConfig.NetworkMode === 'host' || hasSchedule(Labels)) return []
   return Object.entries(HostConfig.PortBindings ?? {})
     .flatMap(([target, bindings]) =>
       (bindings ?? []).map(({ HostIp = '', HostPort }) => ({

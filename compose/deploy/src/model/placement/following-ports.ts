@@ -10,12 +10,15 @@ import {
   publishLabel,
 } from 'registrator/following-ports'
 import type { ContainerRequest, Labels } from '../docker-shapes.ts'
+import { hasSchedule } from '../jobs/job-labels.ts'
 import { composeIdentity } from '../labels.ts'
 import type { ComposeProject, ComposeService } from './compose-project.ts'
 import type { Placement, PlacementInput } from './placement-shapes.ts'
 import { listOf } from './wording.ts'
 
-export const followingPortsOf = (labels: Labels | undefined): Port[] => parsePorts(labels?.[publishLabel] ?? '').ports
+/** The runs of a scheduled job publish no ports. */
+export const followingPortsOf = (labels: Labels | undefined): Port[] =>
+  hasSchedule(labels) ? [] : parsePorts(labels?.[publishLabel] ?? '').ports
 
 export const isFollowing = (labels: Labels | undefined, port: { port: number; protocol: string }): boolean =>
   followingPortsOf(labels).some((each) => portText(each) === portText(port))
@@ -27,7 +30,7 @@ const bindingsOf = ({ ports = [] }: ComposeService, port: Port): NonNullable<Com
 export function publishLabelFaults(project: ComposeProject, name: string): string[] {
   const service = project.services[name] as ComposeService
   const value = service.labels?.[publishLabel]
-  if (value === undefined) return []
+  if (value === undefined || hasSchedule(service.labels)) return []
   const key = `services.${name}.labels.${publishLabel}`
   const { ports, invalid } = parsePorts(value)
   if (invalid.length > 0)
@@ -66,7 +69,7 @@ export function followingPortConflicts({ project, hosts }: PlacementInput): Plac
     followingPortsOf(labels).flatMap((port) => {
       const text = portText(port)
       const rivals = Object.entries(project.services).filter(
-        ([other, service]) => other !== name && bindingsOf(service, port).length > 0,
+        ([other, service]) => other !== name && !hasSchedule(service.labels) && bindingsOf(service, port).length > 0,
       )
       const foreign = hosts.flatMap(({ name: host, usedPorts }) =>
         usedPorts

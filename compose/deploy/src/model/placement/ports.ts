@@ -1,13 +1,14 @@
 /** Published ports that two containers cannot have on the same host. Pure. */
+import { hasSchedule } from '../jobs/job-labels.ts'
 import type { ComposeService } from './compose-project.ts'
 import { boundAddressOf, isFollowing } from './following-ports.ts'
 import type { HostFacts } from './placement-shapes.ts'
 
 export type PublishedPort = HostFacts['usedPorts'][number]
 
-/** Leaves out ranges and ports that Docker chooses. @param container the owner's name in messages */
+/** Leaves out ranges, ports that Docker chooses, and the ports of a scheduled job. @param container the owner's name in messages */
 export function fixedPortsOf(service: ComposeService | undefined, container: string): PublishedPort[] {
-  if (service?.network_mode === 'host') return []
+  if (service?.network_mode === 'host' || hasSchedule(service?.labels)) return []
   return (service?.ports ?? [])
     .map(({ published, protocol = 'tcp', host_ip = '' }) => ({
       port: Number(published),
