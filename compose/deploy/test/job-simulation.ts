@@ -137,6 +137,7 @@ export class JobSimulation {
     return {
       name,
       now: () => this.time + host.clockError,
+      heldHosts: async () => [],
       newRunId: () => `${++this.#lastId}`.padStart(12, '0'),
       read: () => remote(() => ({ state: this.state, index: this.#index })),
       write: (state, index) => remote(() => this.#write(state, index)),

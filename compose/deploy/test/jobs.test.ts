@@ -3,6 +3,7 @@ import assert from 'node:assert/strict'
 import { rmSync } from 'node:fs'
 import { jobKey } from 'registry/scheduled-jobs'
 import { assertMentions } from '../../../test/mentions.ts'
+import { withoutNewRuns } from '../src/operations/jobs/job-holds.ts'
 import { readJob } from '../src/store/job-records.ts'
 import { put } from './file-site.ts'
 import type { ServiceEntry } from './project-file.ts'
@@ -189,6 +190,17 @@ describe('scheduled jobs', function () {
     await bench.boot('host1')
     await bench.pass(10)
     assert.deepEqual([starts.splice(0), await nextHour()], [[], ['host1 v1']])
+  })
+
+  it('begin no run on a host that is about to reboot, until the command ends or dies', async () => {
+    await bench.apply({ report: job() })
+    const cluster = { registry: bench.agent.client }
+    assert.deepEqual(await withoutNewRuns(cluster, 'host1', nextHour), ['host2 v1'])
+    assert.deepEqual(await nextHour(), ['host1 v1'])
+    await withoutNewRuns(cluster, 'host1', async () => {
+      await bench.agent.expireSessions()
+      assert.deepEqual(await nextHour(), ['host1 v1'])
+    })
   })
 
   it('get no standby of their own', async () => {

@@ -6,6 +6,8 @@ import { parseJsonText } from '../../formats/json-text.ts'
 import type { Millis } from '../../model.ts'
 
 export const jobsPrefix = 'rollcall/deploy/jobs/'
+/** While a key `HOST/ID` exists here, no run begins on that host. No project has such a name. */
+export const jobHoldsPrefix = `${jobsPrefix}.holds/`
 const jobFormat = 1
 
 export interface JobName {

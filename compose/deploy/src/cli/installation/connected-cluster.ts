@@ -122,7 +122,7 @@ export async function runningDeployment({ records, registry }: Resources): Promi
 export async function awaitScheduledJobs(cluster: Resources, name: string, seconds: number): Promise<void> {
   const obstacle = await awaitNoObstacle(cluster.clock, seconds, async () => {
     const run = (await hostNamed(cluster, name).engine.containers.list({ label: [runLabel] })).find(
-      ({ State }) => State === 'running',
+      ({ State }) => State === 'running' || State === 'created',
     )
     return (
       run &&

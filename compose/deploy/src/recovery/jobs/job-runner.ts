@@ -22,6 +22,8 @@ export interface JobHost {
   write(state: JobState, index: Index): Promise<boolean>
   /** The hosts whose agent and recovery process run. */
   availableHosts(): Promise<string[]>
+  /** The hosts on which no run may begin, because they are about to reboot. */
+  heldHosts(): Promise<string[]>
   /** False while a command changes the project, or while another host has the job's data. */
   mayStart(): Promise<boolean>
   /** Runs are named by their IDs. */
@@ -92,8 +94,8 @@ export class JobRunner {
   /** Only the clock of one host counts at a time. */
   async #isResponsible({ hosts }: JobState): Promise<boolean> {
     const { name } = this.#host
-    const available = await this.#host.availableHosts()
-    return (this.plan.unit ? [name] : hosts).find((each) => available.includes(each)) === name
+    const [available, held] = await Promise.all([this.#host.availableHosts(), this.#host.heldHosts()])
+    return (this.plan.unit ? [name] : hosts).find((each) => available.includes(each) && !held.includes(each)) === name
   }
 
   async #start(state: JobState, index: Index, scheduledAt = 0): Promise<void> {
@@ -101,8 +103,8 @@ export class JobRunner {
     const id = state.requestedRun || host.newRunId()
     this.#mayHaveContainers = true
     const failure = await host.containers.create(id).then(() => '', messageOf)
-    // A move that takes the project's lock after this check finds the container.
-    if (!(await host.mayStart())) return
+    // A move or a reboot that begins after this check finds the container.
+    if (!(await host.mayStart()) || (await host.heldHosts()).includes(host.name)) return
     const now = host.now()
     const outcome: RunOutcome = failure
       ? { result: 'failed', reason: `cannot create the container: ${failure}`.slice(0, 400), endedAt: now }

@@ -5,7 +5,7 @@ import { recoveryService } from 'registry/backup-reports'
 import type { Client } from 'registry/client'
 import { lockPrefix, projectRecordsPrefix } from 'registry/deployments'
 import { parseJsonText } from 'registry/json-text'
-import { jobKey, jobText } from 'registry/scheduled-jobs'
+import { jobHoldsPrefix, jobKey, jobText } from 'registry/scheduled-jobs'
 import { messageOf } from '../../model/errors.ts'
 import type { JobPlan } from '../../model/jobs/job-plan.ts'
 import type { ProjectRecord } from '../../model/project-record.ts'
@@ -66,6 +66,7 @@ export class ScheduledJobs {
       read: () => withAgent((client) => readJob(client, plan)),
       write: (state, cas) => withAgent(({ kv }) => kv.put(jobKey(plan), jobText(state), { cas })),
       availableHosts: () => withAgent(availableHosts),
+      heldHosts: () => withAgent(heldHosts),
       mayStart: () => withAgent((client) => mayStart(client, host, plan)),
       containers: new RunContainers(this.#context, plan),
     }
@@ -79,6 +80,11 @@ async function availableHosts({ agent, health }: Client): Promise<string[]> {
     .filter(({ Checks }) => !Checks.some(({ CheckID, Status }) => isFatal(CheckID) && Status === 'critical'))
     .map(({ Node }) => Node.Node)
     .filter((name) => members.value.some(({ Name, Status }) => Name === name && Status === aliveStatus))
+}
+
+async function heldHosts({ kv }: Client): Promise<string[]> {
+  const { value } = await kv.list(jobHoldsPrefix, { consistent: true })
+  return value.flatMap(({ Key, Session }) => (Session && Key.slice(jobHoldsPrefix.length).split('/')[0]) || [])
 }
 
 async function mayStart(client: Client, host: string, { project, unit }: JobPlan): Promise<boolean> {
