@@ -405,3 +405,6 @@ export { drainingOutput } from './api/container-meta.ts'
 
 /** Whether these are the gossip tags of a server that runs with `-read-replica`. */
 export const isReadReplica = (tags: Member['tags']): boolean => tags.read_replica === '1'
+
+/** Whether these are the gossip tags of a server that runs with `-witness`. A server that lacks the tag does not know the role. */
+export const isWitness = (tags: Member['tags']): boolean => tags.witness === '1'

@@ -20,6 +20,8 @@ export interface AgentOptions {
   bootstrapExpect: number
   /** This server asks the leader to keep it without a vote. Default: false. */
   readReplica?: boolean
+  /** This server votes, but passes the leadership on (`api/witnesses.ts`). Default: false. */
+  witness?: boolean
   /** The process starts again with the same disk when the agent asks for it (`Agent.restartDue`). Default: false. */
   canRestart?: boolean
   /** An id that differs after each boot (`local/container-guard.ts`). Absent: the agent assumes unchanged containers. */

@@ -43,6 +43,7 @@ export interface AgentConfig extends TableSettings {
   bootstrap: boolean
   bootstrapExpect: number
   readReplica: boolean
+  witness: boolean
   nodeName: string
   nodeId: string | undefined
   nodeMeta: Record<string, string>

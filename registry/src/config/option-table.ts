@@ -349,6 +349,13 @@ export const optionGroups = [
         help: "Consul's older name for -read-replica.",
       },
       {
+        key: 'witness',
+        flag: 'witness',
+        kind: 'boolean',
+        default: false,
+        help: 'Run as a server that only votes. It hands the leadership to another server, and "docker rollcall" puts nothing on its host.',
+      },
+      {
         key: 'performance.leave_drain_time',
         kind: 'duration',
         default: '0s',

@@ -22,6 +22,7 @@ export function agentOptions(config: AgentConfig, io: NodeIo): AgentOptions {
     bootstrap: config.bootstrap,
     bootstrapExpect: config.bootstrapExpect,
     readReplica: config.readReplica,
+    witness: config.witness,
     canRestart: config.dataDir !== undefined,
     bootId: config.dataDir === undefined ? undefined : bootId(),
     skippedIndexes: config.dataDir === undefined ? Math.floor(io.clock.wall() / 20) % 1_000 : 0,

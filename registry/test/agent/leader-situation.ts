@@ -70,6 +70,8 @@ export function situation(members: Member[], changes: Partial<Situation> = {}): 
     managementToken: undefined,
     heard: () => true,
     stable: () => true,
+    caughtUp: () => true,
+    predecessor: undefined,
     gone: () => true,
     isCutOff: () => false,
     accuser: () => '',

@@ -3,7 +3,9 @@
  * the first store applied it, and a store of its own that has applied all of them. The answers to clients are compared
  * with it. A violation throws at once.
  */
+
 import { createHash, hash } from 'node:crypto'
+import { witnessMark } from '../../src/api/witnesses.ts'
 import { type FormatVersion, firstFormat } from '../../src/format-versions.ts'
 import type { Index, Term } from '../../src/model.ts'
 import { type Command, decodeCommand, type Result } from '../../src/store/command.ts'
@@ -267,6 +269,8 @@ export class Ledger {
 
   #recordWrite(index: Index, { key, value: bytes }: KvSet, effect: boolean, from: string | undefined): void {
     const value = textOf(bytes)
+    // The leader writes this value, and no client.
+    if (value === witnessMark) return
     const first = this.#writes.get(value)
     if (first !== undefined) {
       // A repeated write may be in the log several times, but takes effect once.

@@ -33,6 +33,7 @@ export interface Station {
   readonly expect: number
   /** It runs with `-read-replica`, from its next start on. */
   readReplica: boolean
+  witness: boolean
   /** The servers whose addresses it is given. Undefined: all others. */
   joins: readonly string[] | undefined
   /** The address where it listens; changes when it moves. */
@@ -52,7 +53,7 @@ export interface Station {
 }
 
 export type NewStation = Pick<Station, 'server' | 'expect'> &
-  Partial<Pick<Station, 'joins' | 'formatMax' | 'readReplica'>>
+  Partial<Pick<Station, 'joins' | 'formatMax' | 'readReplica' | 'witness'>>
 
 /** The timeout of an HTTP client. */
 const patienceDefault: Millis = 12_000
@@ -116,7 +117,7 @@ export class Agents {
   }
 
   /** `expect`: the number of servers to wait for before bootstrapping; 0: never bootstrap. */
-  add(name: string, { server, expect, joins, formatMax, readReplica = false }: NewStation): void {
+  add(name: string, { server, expect, joins, formatMax, readReplica = false, witness = false }: NewStation): void {
     const host = `${this.#place.network}.0.${this.stations.size + 1}`
     this.#world.place(name, addressesOf(host, server))
     this.stations.set(name, {
@@ -124,6 +125,7 @@ export class Agents {
       server,
       expect,
       readReplica,
+      witness,
       joins,
       host,
       formatMax,
@@ -423,7 +425,7 @@ export class Agents {
     }
   }
 
-  #agentOptions({ name, server, expect, readReplica, host, formatMax }: Station): AgentOptions {
+  #agentOptions({ name, server, expect, readReplica, witness, host, formatMax }: Station): AgentOptions {
     const at = (port: number): Address => ({ host, port })
     return {
       name,
@@ -433,6 +435,7 @@ export class Agents {
       bootstrap: false,
       bootstrapExpect: expect,
       readReplica,
+      witness,
       advertise: { rpc: at(8300), lan: at(8301), wan: at(8302) },
       nodeMeta: {},
       nodeId: undefined,

@@ -4,9 +4,10 @@ import { Refused } from '../../errors.ts'
 import { type CheckResult, consulServiceId, type NodeName } from '../../model.ts'
 import type { Command } from '../../store/command.ts'
 import type { StoreView } from '../../store/view.ts'
+import { hasWitnessMark } from './witness-marks.ts'
 
 export const isAbandoned = (view: StoreView, node: NodeName): boolean =>
-  view.kv(abandonedPrefix + node).value !== undefined
+  view.kv(abandonedPrefix + node).value !== undefined && !hasWitnessMark(view, node)
 
 /** A host that returns registers its services before it learns that it was abandoned. @throws Refused */
 export function refuseAbandoned(command: Command, view: StoreView): void {

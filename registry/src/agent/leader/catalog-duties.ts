@@ -24,6 +24,7 @@ import { type ServerMember, serverOf } from '../servers/bootstrap.ts'
 import type { ServerSituation } from '../servers/server-changes.ts'
 import { abandonmentDuties } from './abandoned-hosts.ts'
 import { replacementDuties } from './replaced-containers.ts'
+import { witnessDuties } from './witness-marks.ts'
 
 export interface CatalogSituation extends Pick<ServerSituation, 'configuration' | 'statuses'> {
   datacenter: string
@@ -54,6 +55,7 @@ export function catalogDuties(situation: CatalogSituation): Duty[] {
     const known = view.node(member.name).value
     if (isTaken(known, member, members)) continue
     const isSelf = member.tags.id === self
+    duties.push(...witnessDuties(view, member))
     duties.push(...abandonmentDuties(view, member.name), ...replacementDuties(view, member.name))
     if (member.status === 'left' && !isSelf) {
       if (known !== undefined) {

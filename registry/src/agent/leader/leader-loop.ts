@@ -14,6 +14,7 @@ import { Reconciler } from '../../lib/reconciler.ts'
 import {
   type AutopilotConfiguration,
   isReadReplica,
+  isWitness,
   type Member,
   type Millis,
   type NodeId,
@@ -136,7 +137,7 @@ export class LeaderLoop {
         if (changed) {
           this.#changedAt = io.clock.now()
           this.wake()
-        } else if (this.#hasPendingServers()) this.#runAgainSoon()
+        } else if (this.#hasPendingServers() || this.#awaitsSuccessor()) this.#runAgainSoon()
       },
       every: dutiesInterval,
       backOffMin: 200,
@@ -329,7 +330,7 @@ export class LeaderLoop {
     const names = new Set(members.map(({ name }) => name.toLowerCase()))
     const nodes = view.nodes().value.map(({ name }) => name)
     const now = io.clock.now()
-    const { configuration } = replica.status
+    const { configuration, predecessor } = replica.status
     const ids = configuration.servers.map(({ id }) => id)
     const known = new Set(members.flatMap(({ tags, status }) => (status === 'failed' ? [] : [tags.id ?? ''])))
     const dead = this.#serverAbsences.update(ids, known, now)
@@ -354,6 +355,8 @@ export class LeaderLoop {
       managementToken: this.#managementToken(),
       heard: (id) => replica.hasRecentContact(id),
       stable: (id) => this.#healths.isStable(id, stabilization, now),
+      caughtUp: (id) => this.#healths.isStable(id, 0, now),
+      predecessor: predecessor?.handedOver ? predecessor.id : undefined,
       gone: this.#absences.update(nodes, names, now),
       isCutOff,
       accuser: (name) => this.#accusers.get(name) ?? '',
@@ -400,6 +403,11 @@ export class LeaderLoop {
     const pending = pendingServers(pools.servers(), replica.status.configuration)
     // A read replica that leads waits for a successor.
     return pending.some(({ id, readReplica }) => id !== self || readReplica)
+  }
+
+  #awaitsSuccessor(): boolean {
+    const { pools, self } = this.#options
+    return this.#isLeader && pools.members('lan').some(({ tags }) => tags.id === self && isWitness(tags))
   }
 
   #runAgainSoon(): void {

@@ -405,6 +405,7 @@ export class Pools {
       ...(bootstrapExpect > 0 ? { expect: String(bootstrapExpect) } : {}),
       // Consul sets both tags.
       ...(this.#options.agent.readReplica === true && { read_replica: '1', nonvoter: '1' }),
+      ...(pool === 'lan' && { witness: this.#options.agent.witness === true ? '1' : '0' }),
     }
   }
 

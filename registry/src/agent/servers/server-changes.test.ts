@@ -39,6 +39,20 @@ describe('the configuration of servers', () => {
     assert.equal(now.configuration.servers[1]?.voter, true)
   })
 
+  it('lets a witness return the leadership to its predecessor only if that server stays', () => {
+    const { now, store } = three()
+    const [own, ...others] = now.members as Member[]
+    const members = [{ ...own!, tags: { ...own!.tags, witness: '1' } }, ...others]
+    const successor = (changes: Partial<typeof now>) => {
+      const { duty } = serverDuty({ ...now, view: store, members, predecessor: 'id-host2', ...changes })
+      return duty && 'transferTo' in duty ? duty.transferTo : undefined
+    }
+    const caughtUp = (id: string) => id === 'id-host2'
+    assert.equal(successor({}), 'id-host3')
+    assert.equal(successor({ caughtUp, stable: () => false }), undefined)
+    assert.equal(successor({ caughtUp }), 'id-host2')
+  })
+
   it('does not add a server that does not answer or belongs to another cluster', () => {
     const now = situation([member('host1')])
     const members = [member('host1'), member('host2')]

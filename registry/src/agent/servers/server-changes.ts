@@ -5,6 +5,8 @@
  *
  * A read replica is a learner that is never promoted, and that stays while it is failed. A voter that becomes a read replica is
  * demoted, but only by a leader that is not a read replica: the last voter therefore always keeps its vote.
+ *
+ * A witness may be small and far away. It leads only until another voter has caught up, so that writes need not pass through it.
  */
 import { Refused } from '../../errors.ts'
 import { addressText } from '../../io/address.ts'
@@ -13,6 +15,7 @@ import {
   type Index,
   isLive,
   isReadReplica,
+  isWitness,
   type Member,
   type NodeId,
   type NodeName,
@@ -50,6 +53,10 @@ export interface ServerSituation {
   heard: (id: ServerId) => boolean
   /** Whether the server has been healthy for long enough to vote. */
   stable: (id: ServerId) => boolean
+  /** Whether the server is healthy now, which includes that it has nearly the whole log. */
+  caughtUp: (id: ServerId) => boolean
+  /** The former leader, if it has handed over. That server may be about to stop. */
+  predecessor: ServerId | undefined
   /** Whether no member, or only a failed one, has had this id for a while. */
   dead: (id: ServerId) => boolean
 }
@@ -94,6 +101,7 @@ function* pendingChanges(situation: ServerSituation): Generator<ServerDuty> {
   yield* promotions(situation)
   yield* additions(situation)
   yield* demotions(situation)
+  yield* witnessHandover(situation)
 }
 
 /** Servers that left or ask to be removed, also when gossip has forgotten them. */
@@ -176,6 +184,19 @@ function* demotions({ configuration, members, self, leaving, heard, stable }: Se
       change: { type: 'add', id, address, voter: false },
     }
   }
+}
+
+function* witnessHandover(situation: ServerSituation): Generator<ServerDuty> {
+  const { configuration, members, self, leaving, predecessor, heard, stable, caughtUp } = situation
+  if (!members.some(({ tags }) => tags.id === self && isWitness(tags))) return
+  const mayLead = (id: ServerId): boolean =>
+    members.some(({ tags }) => tags.id === id && !isWitness(tags) && !isReadReplica(tags))
+  const candidates = configuration.servers.filter(
+    ({ id, voter }) => voter && mayLead(id) && !leaving.has(id) && heard(id) && caughtUp(id),
+  )
+  const successor = candidates.find(({ id }) => id !== predecessor) ?? candidates.find(({ id }) => stable(id))
+  if (successor === undefined) return
+  yield { log: `this server is a witness, transferring leadership to ${successor.address}`, transferTo: successor.id }
 }
 
 const readReplicaIds = (members: readonly Member[]): Set<ServerId | undefined> =>

@@ -28,5 +28,8 @@ export function validateServer({ isTrue, number }: OptionReader, { dev, errors, 
   if (readReplica && server && dev) {
     errors.push('read_replica is not allowed in dev mode, because the only server must vote; remove -read-replica')
   }
-  return { server, bootstrap, bootstrapExpect, readReplica: readReplica && server }
+  const witness = isTrue('witness')
+  if (witness && !server) errors.push("'witness = true' requires 'server = true'")
+  if (witness && readReplica) errors.push('a witness must vote; remove either -witness or -read-replica')
+  return { server, bootstrap, bootstrapExpect, readReplica: readReplica && server, witness }
 }
