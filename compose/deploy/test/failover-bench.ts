@@ -78,7 +78,8 @@ export class FailoverBench extends BackupBench {
 
   override agentOf(host: string): Client {
     const client = super.agentOf(host)
-    const value = () => this.engines.map(({ name, isDown }) => ({ Name: name, Status: isDown ? 4 : 1 }))
+    const value = () =>
+      this.engines.map(({ name, isDown }) => ({ Name: name, Status: isDown ? 4 : 1, Tags: { role: 'consul' } }))
     return Object.assign(client, { agent: { ...client.agent, members: async () => ({ value: value() }) } })
   }
 }

@@ -221,6 +221,19 @@ describe('failover', () => {
       assert.equal(await roles(), 'host1 host3 armed')
     })
 
+  it('disarms only exclusive services without a spare voter, and stops such a service before its handover', async () => {
+    const twin = worker(1, { ...plain, 'rollcall.host': 'host1,host2' })
+    await up({ worker: worker(1, { 'rollcall.failover': 'exclusive', 'rollcall.host': 'host1,host2' }), twin })
+    bench.cutPower('host3')
+    await bench.pass(70)
+    assert.equal(await roles(), 'host1 host2 unarmed')
+    assert.equal((await bench.ownership('twin')).isArmed, true)
+    assert.equal(await failOver('worker'), 0, bench.report())
+    assertMentions(bench.log, 'Stopping worker on host1')
+    await bench.pass(3)
+    assert.deepEqual(bench.running('worker'), ['host2 v1'])
+  })
+
   it('is what move and drain advise for an exclusive service', async () => {
     await up({ worker: worker(1, { 'rollcall.failover': 'exclusive' }) })
     assert.equal(await bench.runCommand(move, ['--yes', 'shop', 'worker', 'host2']), 1)

@@ -1,5 +1,5 @@
 /**
- * Two hosts, or three for a unit, with `OwnershipMachine`, a kernel with a fence, and a registry with check-and-set, in simulated time. Messages and writes can be
+ * Two hosts, or three for a unit, or two with a witness, with `OwnershipMachine`, a kernel with a fence, and a registry with check-and-set, in simulated time. Messages and writes can be
  * lost or delayed, and each process has its own clock. The simulation fails as soon as two exclusive copies can use the network.
  */
 import assert from 'node:assert/strict'
@@ -7,11 +7,11 @@ import { type Ownership, withSwappedHosts } from 'registry/ownership'
 import { Random } from '../../../registry/src/io/random.ts'
 import { type Facts, OwnershipMachine, type SavedRole, timing } from '../src/model/failover/ownership-machine.ts'
 
-export type Kind = 'plain' | 'exclusive' | 'data' | 'unit'
+export type Kind = 'plain' | 'exclusive' | 'data' | 'unit' | 'witness'
 type Name = 'a' | 'b' | 'c'
 
 const tick = 250
-const takeoverDelays = { plain: 0, exclusive: 0, data: timing.waitWithData, unit: 20_000 }
+const takeoverDelays = { plain: 0, exclusive: 0, data: timing.waitWithData, unit: 20_000, witness: 20_000 }
 
 interface Process {
   machine: OwnershipMachine
@@ -47,6 +47,7 @@ export class OwnershipSimulation {
   #index = 1
   #now = 0
   #delayMax = 0
+  #witnessLostUntil = 0
   #events: { at: number; run(): void }[] = []
   readonly #cutUntil = new Map<string, number>()
   readonly #snapshots: Ownership[] = []
@@ -133,11 +134,13 @@ export class OwnershipSimulation {
       },
       (name) => Object.assign(this.hosts[name], { failsToStart: !this.hosts[name].failsToStart }),
     ]
+    // Long enough for the owner to disarm its standby.
+    if (this.#kind === 'witness') faults.push((_name, seconds) => this.loseWitness(3 * seconds))
     for (let count = 0; count < 40; count++) {
       this.run(this.#pick([0.25, 1, 2, 5, 10, 20]))
       this.#pick(faults)(
         this.#pick(this.#names),
-        this.#pick([2, 5, 10, 20, 40, { plain: 8, exclusive: 8, data: 200, unit: 70 }[this.#kind]]),
+        this.#pick([2, 5, 10, 20, 40, { plain: 8, exclusive: 8, data: 200, unit: 70, witness: 70 }[this.#kind]]),
       )
     }
     this.#delayMax = 0
@@ -161,6 +164,10 @@ export class OwnershipSimulation {
 
   cutPower(name: Name): void {
     Object.assign(this.hosts[name], { isOn: false, process: undefined, hasPermit: false, fencedAt: Infinity })
+  }
+
+  loseWitness(seconds: number): void {
+    this.#witnessLostUntil = this.#now + seconds * 1000
   }
 
   boot(name: Name): void {
@@ -286,7 +293,12 @@ export class OwnershipSimulation {
       failure,
       hasPeerFailed: !running.includes(peer),
       spare,
+      hasFewHosts: this.#kind === 'witness' && this.#runningVoters < 3,
     }
+  }
+
+  get #runningVoters(): number {
+    return this.#names.filter((name) => this.hosts[name].isOn).length + Number(this.#witnessLostUntil <= this.#now)
   }
 
   #peerOf(name: Name): Name {
@@ -322,6 +334,7 @@ export class OwnershipSimulation {
   }
 
   #isCut(link: string): boolean {
+    if (this.#kind === 'witness' && link.endsWith('>registry') && this.#runningVoters < 2) return true
     return (this.#cutUntil.get(link) ?? 0) > this.#now
   }
 

@@ -53,6 +53,23 @@ describe('the unit with the data of a project', function () {
     assert.deepEqual([bench.stored, bench.runningOn('host3')], ['second second', everything])
   })
 
+  it('disarms the standby a minute after the loss of the third voter, and keeps the mirror and the handover', async () => {
+    await bench.protect()
+    bench.cutPower('host3')
+    await bench.pass(55)
+    assert.equal(await bench.roles(), 'host1 host2 armed')
+    await bench.pass(15)
+    assert.equal(await bench.roles(), 'host1 host2 unarmed')
+    assert.equal((await bench.ownership(dataUnit)).reason, fewHostsReason)
+    await bench.untilRound()
+    bench.store('second')
+    await bench.during(bench.expect('failover --yes shop'))
+    assert.equal(await bench.roles(), 'host2 host1 unarmed')
+    assert.equal(bench.stored, 'second second')
+    await bench.boot('host3')
+    await bench.untilRoles('host2 host1 armed')
+  })
+
   it('waits for a healthy database, which only the migration names', async () => {
     const db = { keys: { healthcheck: { test: ['CMD', 'true'] }, environment: { READY_AFTER: '300' } } }
     await bench.protect(

@@ -14,6 +14,9 @@ describe('the ownership of a service', function () {
   it('keeps the copies of a unit on three hosts apart and recovers, with 2,000 seeds', () =>
     simulateSeeds(2000, undefined, ['unit']))
 
+  it('keeps the copies of a unit on two hosts with a witness apart and recovers, with 2,000 seeds', () =>
+    simulateSeeds(2000, undefined, ['witness']))
+
   const bugs: Record<string, [string, string, Kind[]?]> = {
     'a restart forgets the new standby': [
       'this.saved = { ...saved }',

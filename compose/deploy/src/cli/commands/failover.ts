@@ -2,7 +2,7 @@
 import { print } from 'registrator/print'
 import { newestBackupTime, recoveryService } from 'registry/backup-reports'
 import type { Millis } from 'registry/model'
-import { dataUnit, lossText, type Ownership, withSwappedHosts } from 'registry/ownership'
+import { dataUnit, fewHostsReason, lossText, type Ownership, withSwappedHosts } from 'registry/ownership'
 import type { Cluster } from '../../engine/cluster.ts'
 import type { ContainerOnHost, Host } from '../../engine/hosts.ts'
 import { describeBackup } from '../../model/backups/backup-order.ts'
@@ -128,14 +128,11 @@ async function handOver(
   const standby = deployment.reachableHost(before.standby, listOf(members), `Try again when ${before.standby} is back.`)
   const owner = current && deployment.reachableHost(current.host, listOf(members))
   const hasData = sets.length > 0
-  const mustBeArmed = owner && !hasData && !before.members
-  for (
-    const start = clock.now();
-    mustBeArmed && !before.isArmed && clock.now() - start < armingTimeout;
-    before = await read()
-  )
+  const awaitsStandby = (): boolean =>
+    owner !== undefined && !hasData && !before.members && !before.isArmed && before.reason !== fewHostsReason
+  for (const start = clock.now(); awaitsStandby() && clock.now() - start < armingTimeout; before = await read())
     await clock.pause(pollInterval)
-  if (mustBeArmed && !before.isArmed) throw new Refusal(`${standby.name} cannot take over. ${before.reason}.`)
+  if (awaitsStandby()) throw new Refusal(`${standby.name} cannot take over. ${before.reason}.`)
   if (!(owner && before.members) && (await containersOn(standby, unit)).length > 0)
     throw new Refusal(`${standby.name} still has a container of ${title}. Run "docker logs ${recoveryService}" there.`)
   if (owner === undefined) await requireSilent(resources, [before.owner], title)
@@ -186,13 +183,16 @@ async function swapHosts(
   before: Ownership,
   running: ContainerOnHost | undefined,
 ): Promise<void> {
-  const stopped = sets.length > 0 ? running : undefined
+  // The fence of an owner without an armed standby never closes by itself.
+  const stopped = sets.length > 0 || !before.isArmed ? running : undefined
   const interruption = deferInterruption('failover', log)
   try {
     if (stopped) {
       log(`Stopping ${service} on ${stopped.host.name}`)
       await stopped.host.engine.containers.stop(stopped.id)
       interruption.signal.throwIfAborted()
+    }
+    if (stopped && sets.length > 0) {
       // The service must stay stopped until its data has been copied, also after an interruption.
       const [outcome] = Object.values(await deployment.recovery.backUp(stopped.host, sets, true))
       const failure = outcome?.failures[before.standby]
@@ -207,7 +207,7 @@ async function swapHosts(
         const isUnchanged =
           ownership?.epoch === before.epoch && ownership.standby === before.standby && !ownership.isSuspended
         if (isUnchanged && (ownership.isArmed || !running || stopped))
-          return { ...withSwappedHosts(ownership), isLossless: stopped !== undefined }
+          return { ...withSwappedHosts(ownership), isLossless: stopped !== undefined && sets.length > 0 }
         throw new Refusal(`the owner or the standby of ${title} has changed meanwhile. Run the command again.`)
       }),
     )

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { fewHostsReason } from 'registry/ownership'
 import { OwnershipSimulation, simulateSeeds } from '../../../test/ownership-simulation.ts'
 
 describe('the ownership of a service', () => {
@@ -69,6 +70,36 @@ describe('the ownership of a service', () => {
     const simulation = new OwnershipSimulation('exclusive').run(20)
     simulation.handOver()
     simulation.run(30).restoreSnapshot(1)
+    simulation.run(30).assertSettled('b')
+  })
+})
+
+describe('the ownership of a service on two hosts with a witness', () => {
+  it('does not interrupt the service if the standby is lost two minutes after the witness', () => {
+    const simulation = new OwnershipSimulation('witness').run(20)
+    simulation.loseWitness(1000)
+    assert.equal(simulation.run(120).ownership.reason, fewHostsReason)
+    simulation.cutPower('b')
+    assert.deepEqual(simulation.run(600).history, ['a'])
+    simulation.boot('b')
+    simulation.run(400).assertSettled('a')
+  })
+
+  it('keeps the standby armed while the witness reboots', () => {
+    const simulation = new OwnershipSimulation('witness').run(20)
+    const { serial } = simulation.ownership
+    for (let reboots = 0; reboots < 3; reboots++) {
+      simulation.loseWitness(50)
+      simulation.run(55)
+    }
+    assert.equal(simulation.ownership.serial, serial)
+  })
+
+  it('makes a lost owner the standby when it returns', () => {
+    const simulation = new OwnershipSimulation('witness').run(20)
+    simulation.cutPower('a')
+    assert.deepEqual(simulation.run(300).active, ['b'])
+    simulation.boot('a')
     simulation.run(30).assertSettled('b')
   })
 })

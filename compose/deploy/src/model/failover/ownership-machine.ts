@@ -23,6 +23,8 @@ export const timing = {
   waitWithData: 180_000,
   /** After this time without a reply, a spare host becomes the standby. */
   replaceStandby: 30_000,
+  /** When no voter could be spared for this time, the owner disarms the standby. Most reboots are shorter. */
+  fewHosts: 60_000,
   /** After an outage of the quorum, the owner gets this time to be heard again. */
   afterOutage: 8000,
   /** A longer gap between two reads counts as an outage of the quorum, and a shorter gap as an election. */
@@ -130,6 +132,7 @@ export class OwnershipMachine {
   #repliedAt: Millis
   #reply: Reply | undefined
   #hasDecidedFence = false
+  #fewHostsSince: Millis | undefined
 
   constructor(pairing: Pairing, saved: SavedRole, now: Millis) {
     const kind = pairing.isExclusive ? 'exclusive' : 'plain'
@@ -240,6 +243,7 @@ export class OwnershipMachine {
       this.#stallEndedAt = now
     }
     this.#decidedAt = now
+    this.#fewHostsSince = facts.hasFewHosts ? (this.#fewHostsSince ?? now) : undefined
     const decision = this.isOwner ? this.#decideAsOwner(now, facts) : this.#decideAsStandby(now, facts)
     const { ownership, ...rest } = decision
     return { ...rest, write: ownership && !this.isStopping ? { ownership, index: this.index } : undefined }
@@ -314,13 +318,15 @@ export class OwnershipMachine {
 
   /** The write that arms, disarms or replaces the standby, if one is due. */
   #arming(current: Ownership, now: Millis, facts: Facts): Ownership | undefined {
-    const { container, obstacle, fencedAt, spare, hasFewHosts } = facts
+    const { container, obstacle, fencedAt, spare } = facts
     const { peer } = this
     const { isExclusive } = this.#pairing
     const isSilent = now - this.#repliedAt >= timing.disarm
     const ownReason = { running: '', stopped: stoppedReason, missing: missingReason }[container]
-    const shortage = hasFewHosts && !current.isArmed ? fewHostsReason : ''
-    const reason = ownReason || (isSilent ? `${peer} does not respond` : obstacle || shortage || this.#reply?.obstacle)
+    const standbyReason = this.#lacksHosts(current, now)
+      ? this.#reply?.obstacle || fewHostsReason
+      : this.#reply?.obstacle
+    const reason = ownReason || (isSilent ? `${peer} does not respond` : obstacle || standbyReason)
     // Without a plan in force, or without a standby, only disarm.
     if (!this.isInForce || peer === '')
       return current.isArmed || (!this.#isKnownUnarmed && isSilent) ? { ...current, isArmed: false } : undefined
@@ -340,6 +346,12 @@ export class OwnershipMachine {
     // From here on, the fence expires.
     this.#armedAtIndex = this.index
     return !isExclusive || fencedAt <= this.#leaseUntil ? { ...current, isArmed: true, reason } : undefined
+  }
+
+  /** Disarming takes a quorum, so the owner must not wait for the loss that ends the quorum. */
+  #lacksHosts({ isArmed }: Ownership, now: Millis): boolean {
+    if (this.#fewHostsSince === undefined) return false
+    return !isArmed || now - this.#fewHostsSince >= timing.fewHosts
   }
 
   #decideAsStandby(now: Millis, facts: Facts): Step {

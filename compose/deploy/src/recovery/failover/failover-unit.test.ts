@@ -4,6 +4,13 @@ import { setImmediate } from 'node:timers/promises'
 import { type Ownership, ownershipText, parseOwnership, withSwappedHosts } from 'registry/ownership'
 import { migratedPlan } from '../../model/failover/released-plan.ts'
 import { FailoverUnit } from './failover-unit.ts'
+import { RunningHosts } from './running-hosts.ts'
+
+const names = ['a', 'b', 'c']
+const threeServers = {
+  agent: { members: async () => ({ value: names.map((Name) => ({ Name, Status: 1, Tags: { role: 'consul' } })) }) },
+  status: { peers: async () => ({ value: names }) },
+}
 
 class Pair {
   now = 0
@@ -69,11 +76,12 @@ class Pair {
     }
     const services = {
       link: { send: (_address: string, datagram: Buffer) => void this.hosts[peer].unit.receive(datagram) },
-      withAgent: (work: (client: object) => unknown) => work({ kv, agent: { members: async () => ({ value: [] }) } }),
+      withAgent: (work: (client: object) => unknown) => work({ kv, ...threeServers }),
       callWorker: (operation: string) =>
         operation === 'standBy' && !host.hasHangingWorker
           ? onDisk({ backup: { epoch: 0, at: 0 } })
           : new Promise(() => {}),
+      hosts: new RunningHosts(context.clock),
       onRoleChange: () => {},
       isShuttingDown: () => false,
       wake: () => {},

@@ -6,7 +6,6 @@ import { type MirrorState, type Ownership, ownershipKey, ownershipText, parseOwn
 import { removePlaceholders } from '../../engine/placeholders.ts'
 import { type BackupChange, type BackupJob, repositoryNameOf } from '../../model/backups/recovery-plan.ts'
 import { type FailoverPlan, type Peer, unitNameOf } from '../../model/failover/failover-plan.ts'
-import { votersMin } from '../../model/failover/failover-policy.ts'
 import {
   type Decision,
   type Facts,
@@ -23,6 +22,7 @@ import { BackgroundSteps } from './background-steps.ts'
 import { type HeartbeatLink, type PeerState, signed, verified } from './heartbeats.ts'
 import { missingPlaceholders, startPlaceholder } from './placeholder.ts'
 import { RoleFile, type UnitState } from './role-file.ts'
+import type { RunningHosts } from './running-hosts.ts'
 import { ShareChecks } from './share-checks.ts'
 import { StandbyChecks } from './standby-checks.ts'
 import { Takeover } from './takeover.ts'
@@ -34,6 +34,7 @@ import { UnitStandby } from './unit-standby.ts'
 export interface UnitServices {
   link: HeartbeatLink
   withAgent: WithAgent
+  hosts: RunningHosts
   callWorker: CallWorker
   /** Calls `tick`, unless another plan has replaced this unit. */
   wake(): void
@@ -44,7 +45,6 @@ export interface UnitServices {
   roundCosts: Map<string, Millis>
 }
 
-const aliveStatus = 1
 /** How often each step runs at most. */
 const intervals = { inspect: 1000, read: 400, write: 400, save: 1000, firstRound: 1000, retry: 5000, backup: 60_000 }
 /** A standby that is stuck for this long could not start the unit. */
@@ -83,9 +83,6 @@ export class FailoverUnit {
   #hasEnded = false
   #hasPlaceholder: boolean | undefined
   #canFence = false
-  /** Undefined until the first read. */
-  #runningHosts: string[] | undefined
-  #hasFewHosts = false
   #heartbeatAt = -Infinity
 
   /** @param stored the content of the file with this host's role */
@@ -117,7 +114,7 @@ export class FailoverUnit {
       steps: this.#steps,
       read: () => this.read(),
       write: (ownership, index) => this.write(ownership, index),
-      isRunning: (host) => this.#runningHosts?.includes(host) === true,
+      isRunning: (host) => services.hosts.stateOf(host) === 'running',
       forgetPlaceholders: () => {
         this.#hasPlaceholder = false
       },
@@ -228,9 +225,8 @@ export class FailoverUnit {
     this.#steps.attempt('inspect the container', intervals.inspect, () => this.#containers.inspect())
     for (const listener of [...this.#tickListeners]) listener()
     this.#backUpIfDue(now)
-    // An owner without an armed standby watches for hosts that return or join.
-    if (wantsRead || (plan.unit && this.isInCharge && !machine.current?.isArmed))
-      this.#steps.attempt('read the owner', wantsRead ? intervals.read : intervals.retry, () => this.read())
+    if (wantsRead) this.#steps.attempt('read the owner', intervals.read, () => this.read())
+    this.#watchHosts()
     // Save the standby's name before arming it. Otherwise a restarted owner could renew its lease with the previous standby.
     if (write && (write.ownership.isStarting ? isSaved : isRoleSaved || !write.ownership.isArmed))
       this.#steps.attempt('change the owner', intervals.write, () => this.write(write.ownership, write.index))
@@ -292,16 +288,13 @@ export class FailoverUnit {
 
   /** Reads the key, and which hosts are running. */
   read(): Promise<void> {
-    const { project, service, unit } = this.plan
+    const { project, service } = this.plan
     const requestedAt = this.#context.clock()
-    return this.#services.withAgent(async ({ kv, agent, status }) => {
-      const [{ value, index }, members, voters] = await Promise.all([
-        kv.get(ownershipKey(project, service), { consistent: true, ...timeLimit() }),
-        agent.members(),
-        unit && status.peers(),
+    return this.#services.withAgent(async (client) => {
+      const [{ value, index }] = await Promise.all([
+        client.kv.get(ownershipKey(project, service), { consistent: true, ...timeLimit() }),
+        this.#services.hosts.read(client),
       ])
-      this.#runningHosts = members.value.flatMap(({ Name, Status }) => (Status === aliveStatus ? Name : []))
-      if (voters) this.#hasFewHosts = Math.min(voters.value.length, this.#runningHosts.length) < votersMin
       this.observe(value, index, requestedAt)
     })
   }
@@ -365,6 +358,13 @@ export class FailoverUnit {
   get #isSpare(): boolean {
     const { current, isOwner } = this.machine
     return !isOwner && current !== undefined && current.standby !== this.#context.host
+  }
+
+  /** The owner arms, disarms and replaces its standby as hosts fail, return or join. */
+  #watchHosts(): void {
+    const { hosts, withAgent } = this.#services
+    if (this.plan.isExclusive && this.isInCharge && hosts.isOutdated)
+      this.#steps.attempt('list the hosts', intervals.retry, () => withAgent((client) => hosts.read(client)))
   }
 
   /** Publishes which containers are stopped, and the state of the mirror. Any write also settles a handover whose own write is in doubt. */
@@ -434,7 +434,8 @@ export class FailoverUnit {
   #facts(): Facts {
     const { host, now, clock } = this.#context
     const { machine } = this
-    const { peers, unit } = this.plan
+    const { peers, unit, isExclusive } = this.plan
+    const { hosts } = this.#services
     const failed = (purpose: string, text: string): string =>
       this.#steps.failures.has(purpose)
         ? `${host} cannot ${text}: ${this.#steps.failures.get(purpose)}`.slice(0, 400)
@@ -459,9 +460,10 @@ export class FailoverUnit {
         failed('set the fence', 'set the fence') ||
         (machine.isOwner ? this.ownObstacle || (this.rounds?.obstacle ?? '') : asStandby()),
       failure: stall || failed('start', 'start the service'),
-      hasPeerFailed: this.#runningHosts?.includes(machine.peer) === false,
-      spare: peers.find(({ name }) => name !== machine.peer && this.#runningHosts?.includes(name))?.name,
-      hasFewHosts: this.#hasFewHosts,
+      hasPeerFailed: hosts.stateOf(machine.peer) === 'down',
+      spare: peers.find(({ name }) => name !== machine.peer && hosts.stateOf(name) === 'running')?.name,
+      // Without a fence, an armed standby costs the owner nothing.
+      hasFewHosts: isExclusive && hosts.areFew,
     }
   }
 

@@ -11,6 +11,7 @@ import type { FailoverContext } from '../context.ts'
 import { FailoverUnit, type UnitServices } from './failover-unit.ts'
 import { handOver } from './handover.ts'
 import type { HeartbeatLink } from './heartbeats.ts'
+import { RunningHosts } from './running-hosts.ts'
 
 const watchWait: Millis = 30_000
 const stopTimeout: Millis = 3000
@@ -18,13 +19,14 @@ const swapTimeout: Millis = 8000
 /** The unit of scripts/installer/host/systemd-units.ts waits five minutes. The last minute is for the last round and the start. */
 const shutdownTimeouts = { copy: 230_000, total: 290_000 }
 
-type SharedServices = Omit<UnitServices, 'link' | 'wake' | 'isShuttingDown' | 'roundCosts'>
+type SharedServices = Omit<UnitServices, 'link' | 'hosts' | 'wake' | 'isShuttingDown' | 'roundCosts'>
 
 export class Failovers {
   readonly #context: FailoverContext
   readonly #services: SharedServices
   readonly #units = new Map<string, FailoverUnit>()
   readonly #roundCosts = new Map<string, Millis>()
+  readonly #hosts: RunningHosts
   #link: HeartbeatLink | undefined
   #watch: AbortController | undefined
   /** The shutdown may be cancelled, so the state expires. */
@@ -33,6 +35,7 @@ export class Failovers {
   constructor(context: FailoverContext, services: SharedServices) {
     this.#context = context
     this.#services = services
+    this.#hosts = new RunningHosts(() => context.clock())
   }
 
   /** Reads the plans again, and removes what a former plan has left. Calls must not overlap. */
@@ -54,6 +57,7 @@ export class Failovers {
           const services = {
             ...this.#services,
             link: this.#link,
+            hosts: this.#hosts,
             roundCosts: this.#roundCosts,
             isShuttingDown: () => context.clock() < this.#shutdownEndsAt,
             wake: () => this.#units.get(name)?.tick(),
