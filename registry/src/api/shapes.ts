@@ -480,6 +480,8 @@ export interface HostStatusShape {
   Name: string
   Address: string
   Role: 'leader' | 'server' | 'agent' | 'external'
+  /** The server only votes. Absent for other hosts. */
+  Witness?: true
   /** The host's version of Rollcall; '' if unknown. */
   Version: string
   /** The status of the host itself, not of its instances. */

@@ -24,6 +24,7 @@ import {
   consulServiceId,
   isLive,
   isReadReplica,
+  isWitness,
   type Member,
   type Node,
   nodeMaintenanceId,
@@ -81,6 +82,8 @@ export interface HostState {
   node: Node
   /** `external`: registered through the API, and no agent runs there. */
   role: 'leader' | 'server' | 'agent' | 'external'
+  /** The host only votes. */
+  isWitness?: boolean
   /** The version of Rollcall; '' when it is not known. */
   build: string
   /** This is the host of the reporting agent. */
@@ -199,6 +202,7 @@ export function* clusterStateSteps(
       ...state,
       isOwn: name === caseFolded(api.identity.name),
       role: member === undefined ? formerRole(reader, node) : roleOf(member, leader),
+      ...(member && isWitness(member.tags) && { isWitness: true }),
       tunnel: tunnels.get(name),
       build: builds.get(name) ?? '',
       notices: reported.map((notice) => ({ ...notice, reason: shownText(notice.reason) })),

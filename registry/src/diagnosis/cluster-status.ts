@@ -151,6 +151,7 @@ function hostShape(host: HostState, times: ChangeTimes) {
     Name: node.name,
     Address: node.address,
     Role: role,
+    ...(host.isWitness && { Witness: true }),
     Version: build,
     Status: statusText[health.tone],
     Health: health.word,

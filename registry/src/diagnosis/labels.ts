@@ -13,7 +13,8 @@ const healthLabels: ReadonlyMap<string, string> = new Map([
 export const healthLabel = (word: string): string => healthLabels.get(word) ?? word
 
 /** The text that people see for a `HostState.role`. */
-export const roleLabel = (role: string): string => (role === 'agent' ? 'client' : role)
+export const roleLabel = (role: string, isWitness = false): string =>
+  isWitness ? 'witness' : role === 'agent' ? 'client' : role
 
 /** `can tolerate 1 server failure` @param spare how many more servers can fail without a loss of quorum */
 export const toleranceText = (spare: number): string =>

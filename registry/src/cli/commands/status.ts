@@ -155,8 +155,8 @@ function projectLines({ Projects = [] }: ClusterStatusShape, style: TextStyle): 
 function hostLines(hosts: readonly HostStatusShape[], { health }: TextStyle): string[] {
   const isWell = ({ Status }: HostStatusShape) => Status === 'passing'
   const { shown, rest } = collapsed(hosts, allMax.hosts, isWell)
-  const rows = shown.map(({ Name, Address, Role, Status, Health, Instances, Answering }) => [
-    ...[Name, Address, roleLabel(Role), health(tones[Status], healthLabel(Health))],
+  const rows = shown.map(({ Name, Address, Role, Witness, Status, Health, Instances, Answering }) => [
+    ...[Name, Address, roleLabel(Role, Witness), health(tones[Status], healthLabel(Health))],
     Answering === Instances ? String(Instances) : `${Answering} of ${Instances} healthy`,
   ])
   const table = rows.length === 0 ? [] : namedColumns([['Host', 'Address', 'Role', 'Health', 'Instances'], ...rows])

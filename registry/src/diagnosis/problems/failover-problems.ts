@@ -18,6 +18,7 @@ import { unitOperands, withMergedUnits } from '../projects/failover-units.ts'
 import { type ProjectService, projectServices } from '../projects/project-state.ts'
 import type { Problem } from './problem.ts'
 import { faultId } from './project-problems.ts'
+import { awaitsVoter } from './voter-problems.ts'
 
 /** Long enough for a notification. */
 const takeoverShown: Millis = 300_000
@@ -26,13 +27,12 @@ const delays = { arming: 30_000, firstData: 300_000, update: 600_000, failingRou
 /** Leaves room for the remedy in a notification. */
 const causeLengthMax = 400
 
-export function failoverProblems({ projects, hosts }: ClusterState, now: Millis): Problem[] {
-  const silent = hosts.flatMap(({ node, isSilent }) => (isSilent ? node.name : []))
-  return withMergedUnits(projectServices(projects)).flatMap((service) =>
+export function failoverProblems(state: ClusterState, now: Millis): Problem[] {
+  return withMergedUnits(projectServices(state.projects)).flatMap((service) =>
     service.ownership
       ? [
           ...takeoverProblems(service, service.ownership, now),
-          ...protectionProblems(service, service.ownership, silent, now),
+          ...protectionProblems(service, service.ownership, state, now),
         ]
       : [],
   )
@@ -42,12 +42,13 @@ export function failoverProblems({ projects, hosts }: ClusterState, now: Millis)
 function protectionProblems(
   service: ProjectService,
   ownership: Ownership,
-  silent: readonly string[],
+  state: ClusterState,
   now: Millis,
 ): Problem[] {
+  const silent = state.hosts.flatMap(({ node, isSilent }) => (isSilent ? node.name : []))
   const problem = currentMirror(ownership)?.problem
   if (problem?.kind === 'replaced') return [replacedData(service, ownership, problem)]
-  const standby = standbyProblems(service, ownership, silent, now)
+  const standby = awaitsVoter(ownership, state) ? [] : standbyProblems(service, ownership, silent, now)
   if (problem?.kind === 'repaired') return [...standby, repairedMirror(service, ownership, problem)]
   const failure = roundFailure(ownership)
   const isShown =

@@ -27,6 +27,7 @@ import { resourceProblems } from './resource-problems.ts'
 import { ruleProblems } from './rule-problems.ts'
 import { serviceBackupProblems, unfinishedRestores } from './service-backup-problems.ts'
 import { siteProblems } from './site-problems.ts'
+import { voterProblems } from './voter-problems.ts'
 
 /** The problems of the cluster, and those of this agent alone. */
 export function allProblems(agent: string, state: ClusterState, times: ChangeTimes, facts: OwnFacts): Problem[] {
@@ -60,6 +61,7 @@ export function clusterProblems(state: ClusterState, times: ChangeTimes, now: nu
     ...services,
     ...registrators,
     ...failoverProblems(state, now),
+    ...voterProblems(state),
     ...unfinishedRestores(state),
     ...serviceBackupProblems(state, now),
     ...jobProblems(state, now),

@@ -22,7 +22,7 @@ const roleText = {
 export function facts(host: HostState, times: ChangeTimes): Html {
   const { node, role, build } = host
   const rows: [name: string, value: Content][] = [
-    ['Role', roleText[role]],
+    ['Role', host.isWitness ? `${roleText[role]}, a witness that only votes` : roleText[role]],
     ['Rollcall', build || 'unknown'],
     ['Registrator', registrator(host, times)],
     ...(node.id === '' ? [] : [['ID', html`<code>${node.id}</code>`] as [string, Content]]),

@@ -187,7 +187,7 @@ function tableRow(row: HostRow, times: ChangeTimes, agent: string): Html {
   const { node, role, instances, build } = host
   const distance = node.name === agent ? 'this agent' : roundTrip === undefined ? '' : roundTripText(roundTrip)
   return html`<tr id="host-${node.name}"><td class="health">${mark(states[state].tone)} ${healthText(row, times)}</td>
-<td>${hostLink(node.name)}<small class="mono">${node.address}</small></td><td class="wide">${role === 'external' ? 'no agent' : roleLabel(role)}</td>
+<td>${hostLink(node.name)}<small class="mono">${node.address}</small></td><td class="wide">${role === 'external' ? 'no agent' : roleLabel(role, host.isWitness)}</td>
 <td class="short">${instances.length}${out > 0 && html`<small>${state === 'well' && [mark('warn'), ' ']}${out === instances.length ? 'none' : `${out} not`} in DNS</small>`}</td>
 <td class="wide">${build}</td><td class="wide">${distance}</td></tr>`
 }

@@ -50,6 +50,7 @@ export function hostCaption(host: HostState, times: ChangeTimes): Content {
   const { isSilent, role, health } = host
   if (isSilent) return silentText(host, times)
   if (health.tone !== 'good') return healthLabel(health.word)
+  if (host.isWitness) return 'witness'
   return role === 'agent' || role === 'external' ? '' : role
 }
 
