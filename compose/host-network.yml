@@ -40,6 +40,7 @@ services:
       JOIN_IP: "${JOIN_IP:-}"
       SERVERS: "${SERVERS:-1}"
       READ_REPLICA: "${READ_REPLICA:-}"
+      WITNESS: "${WITNESS:-}"
       RECURSOR: "${RECURSOR:-}"
       FORMER_RECURSOR: "${FORMER_RECURSOR:-}"
       UI_HOST_NAMES: "${UI_HOST_NAMES:-}"
@@ -67,6 +68,7 @@ services:
           set -- "$$@" "-dns-network-port=$$NETWORK_DNS_PORT"
         fi
         if [ "$$READ_REPLICA" = yes ] && knows read-replica; then set -- "$$@" -read-replica; fi
+        if [ "$$WITNESS" = yes ]; then set -- "$$@" -witness; fi
         if [ -n "$$NOTIFY_FORMAT$$BACKUP_INTERVAL" ] && knows backup-interval; then
           [ -z "$$NOTIFY_FORMAT" ] || set -- "$$@" -notify-url-file=/notify/url "-notify-format=$$NOTIFY_FORMAT"
           [ -z "$$BACKUP_INTERVAL" ] || set -- "$$@" "-backup-interval=$$BACKUP_INTERVAL"

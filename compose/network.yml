@@ -36,6 +36,7 @@ services:
       NETWORK_LISTENER_PORT: "${NETWORK_LISTENER_PORT:-}"
       NETWORK_TUNNEL: "${NETWORK_TUNNEL:-}"
       NETWORK_ENDPOINT: "${NETWORK_ENDPOINT:-}"
+      WITNESS: "${WITNESS:-}"
       # iptables-legacy must take the same lock as Docker's.
       XTABLES_LOCKFILE: /host/run/xtables.lock
     # The token is there in a protected cluster.

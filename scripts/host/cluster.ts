@@ -199,6 +199,7 @@ export function allMembers(
       address: each.Addr,
       ...(each.Port && each.Port !== 8301 ? { gossipPort: each.Port } : {}),
       isVoter: isVoter(peers, each),
+      ...(each.Tags.witness || each.Tags.role === 'node' ? { isWitness: each.Tags.witness === '1' } : {}),
     }),
   )
   const forgotten = servers

@@ -49,7 +49,8 @@ export async function runNetwork(options: NetworkOptions, client: Client, log: L
     ...{ client, docker: new DockerNetwork(process.env.DOCKER_HOST), tools, log, port, mtu, privateKeyFile, dns },
     tunnel,
     projectRefusal: options.projects.length > 0 && !isProtected ? openClusterText : undefined,
-    maySpan: isProtected && dns !== undefined,
+    // Without such networks, a witness forwards no port, and no plugin finds it suitable for a project.
+    maySpan: isProtected && dns !== undefined && process.env.WITNESS !== 'yes',
     wake: () => monitor.notify(),
     now: () => Date.now(),
     timeText: (seconds) => `${new Date(seconds * 1000).toISOString().slice(0, 19)}Z`,

@@ -11,7 +11,7 @@ import { failureOf } from './terminal.ts'
 
 /** A variable of the user's shell would override compose/.env, and be lost with that shell. */
 const fileOnlyKeys =
-  wordsOf(`NODE_NAME PUBLIC_IP JOIN_IP SERVERS READ_REPLICA DNS_BIND RECURSOR FORMER_RECURSOR HTTP_BIND DOCKER_GID
+  wordsOf(`NODE_NAME PUBLIC_IP JOIN_IP SERVERS READ_REPLICA WITNESS DNS_BIND RECURSOR FORMER_RECURSOR HTTP_BIND DOCKER_GID
   DOCKER_SOCKET PROXIED_SOCKET REGISTRATOR_ENGINE COMPOSE_PROFILES COMPOSE_PROJECT_NAME COMPOSE_FILE NETWORK_PROJECTS NETWORK_PORT
   NETWORK_DNS_PORT NETWORK_LISTENER_PORT NETWORK_MTU NETWORK_TUNNEL NETWORK_ENDPOINT`)
 
@@ -62,6 +62,11 @@ export class Installation {
 
   get isInTunnel(): boolean {
     return this.setting('NETWORK_TUNNEL') === 'yes'
+  }
+
+  /** The plugin sets JOIN_WITNESS for a new host, which may still have the settings of an earlier role. */
+  get isWitness(): boolean {
+    return (process.env.JOIN_WITNESS ?? this.setting('WITNESS')) === 'yes'
   }
 
   /** The address of this host's end of the tunnel. Empty behind NAT. */

@@ -41,6 +41,7 @@ export function planEntry(request: JoinRequest, tunnel: Tunnel | undefined): Ent
       fail('--hook-settings, --dns-challenge and --dns-credentials require Traefik; add --with traefik')
     return undefined
   }
+  if (host.isWitness) fail(`${host.name} is a witness, which only votes; run Traefik on another host`)
   const entry = readSettings(request)
   checkEntrySettings(entry)
   const warning = checkAccountEmail(entry, {

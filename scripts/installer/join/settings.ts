@@ -112,6 +112,7 @@ const settingsOf = ({
     JOIN_IP: joinIp,
     SERVERS: servers,
     READ_REPLICA: readReplica,
+    WITNESS: host.isWitness ? 'yes' : '',
     DNS_BIND: host.dnsBind,
     RECURSOR: host.setting('RECURSOR'),
     HTTP_BIND: host.setting('HTTP_BIND'),

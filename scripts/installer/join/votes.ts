@@ -16,6 +16,7 @@ export async function chooseVote(
   const value = votes === undefined ? saved : votes ? '' : 'yes'
   if (!/^(yes|no|)$/.test(value)) fail(`READ_REPLICA in compose/.env: expected yes or no, received "${value}"`)
   if (value !== 'yes') return value
+  if (host.isWitness) fail(`${host.name} is a witness, and must vote; run this script with --vote`)
   if (!joinIp && !hasData)
     fail(
       'the first host of a cluster must vote. Run this script with --vote, or pass the address of a member to join an existing cluster',

@@ -95,6 +95,8 @@ export interface ClusterMember {
   /** Absent for the default port, 8301. */
   gossipPort?: number
   isVoter: boolean
+  /** Absent for a server whose release does not know witnesses, and for a server that gossip has forgotten. */
+  isWitness?: boolean
 }
 
 export interface Membership {
