@@ -151,7 +151,7 @@ function hostShape(host: HostState, times: ChangeTimes) {
     Name: node.name,
     Address: node.address,
     Role: role,
-    ...(host.isWitness && { Witness: true }),
+    ...(host.isWitness && { Witness: true as const }),
     Version: build,
     Status: statusText[health.tone],
     Health: health.word,
