@@ -11,7 +11,7 @@ export const setupOptions = `[--yes] [--dry-run] [--https EMAIL] [--with PROGRAM
 /** The usage line, the summary and further paragraphs. `completion.ts` reads the options and operands from the usage line. */
 export const commands = {
   init: [
-    '[OPTIONS] [NAME=]USER@HOST...',
+    '[OPTIONS] [--tunnel] [--witness HOST] [NAME=]USER@HOST...',
     'Set up a cluster on one or more hosts, and connect to it',
     `Needs only SSH access to each host, as root or with sudo. Shows its plan, and asks for confirmation.
 Run the command again to continue after an interruption, or to change the options.`,
@@ -25,6 +25,9 @@ Run the command again to continue after an interruption, or to change the option
   --dns-challenge PROVIDER  Get certificates with DNS challenges, through this provider of Traefik
   --dns-credentials FILE    Pass the NAME=VALUE lines of this file to that provider
   --switch-over             As the last step, stop whatever uses ports 80 and 443, and start Traefik
+  --witness [NAME=]USER@HOST
+                            Add this host as a third vote for two servers. It runs none of your containers
+  --tunnel                  Run the cluster inside WireGuard, so that hosts behind NAT can take part
   --subnet NETWORK          Connect the hosts through their addresses in this network, such as
                             10.0.0.0/24. Default: the addresses at which you log in
   --archive FILE            Install rollcall-docker-VERSION.tar, for hosts without internet access
@@ -164,6 +167,7 @@ To give a project standbys, add "x-rollcall: {failover: true}" to its Compose fi
     'Add, remove, replace, reboot and upgrade hosts',
     `Commands:
   add [NAME=]USER@HOST...       Add hosts. Takes the options of "init"
+  add --witness USER@HOST       Add a host that only votes
   remove HOST                   Move the services, data and backups off a host, and uninstall Rollcall.
                                 If the host is lost, restore its backups on other hosts instead
   replace HOST [NAME=]USER@NEW  Do both. Takes the options of "init". Exits with status 3 if the services
@@ -181,7 +185,7 @@ To give a project standbys, add "x-rollcall: {failover: true}" to its Compose fi
   --dry-run           Only show the plan
   -y, --yes           Do not ask for confirmation`,
   ],
-  hosts: ['', 'List the hosts, and show which are drained or abandoned'],
+  hosts: ['', 'List the hosts, and show which are drained, abandoned or witnesses'],
   drain: [
     'HOST',
     'Move stateless services off a host, and place nothing new there',
@@ -219,7 +223,7 @@ export const jobUsages: ReadonlyMap<string, string> = new Map([
 ])
 
 export const hostUsages: ReadonlyMap<string, string> = new Map([
-  ['add', '[OPTIONS]'],
+  ['add', '[OPTIONS] [--witness HOST]'],
   ['remove', '[--yes] [--dry-run] [--purge] [--recover] [--token-file FILE] HOST'],
   ['replace', '[OPTIONS] [--purge] [--recover] HOST'],
   ['reboot', '[--yes] [--dry-run] [--all] [--timeout SECONDS] [HOST...]'],

@@ -5,8 +5,10 @@ import type { VisitorNetwork } from './visitor-network.ts'
 
 /** Everything that the plugin talks to. `cli/access/open-cluster.ts` creates the value. */
 export interface Cluster {
-  /** All members of the cluster, including those that are down or to which the user has no access. */
+  /** All members of the cluster but the witnesses, including those that are down or to which the user has no access. */
   hosts: Hosts
+  /** The hosts that only vote. Nothing that concerns projects may use them. */
+  witnesses?: Hosts
   /** The agent of a reachable host. The token may read the catalog, create sessions, and write keys below `rollcall/deploy/`. */
   registry: Client
   /** Default: the system's clock. */
@@ -19,3 +21,9 @@ export interface Cluster {
   inform?(line: string): void
   close(): void
 }
+
+/** For the few commands that concern every member. */
+export const hostsAndWitnesses = ({ hosts, witnesses }: Cluster): Hosts[] => (witnesses ? [hosts, witnesses] : [hosts])
+
+export const isWitnessName = ({ witnesses }: Cluster, name: string): boolean =>
+  witnesses?.all.some((host) => host.name === name) === true

@@ -13,6 +13,7 @@ import {
 import { tarEnd, tarHeader, tarPadding } from 'registry/tar'
 import { during } from '../engine/activities.ts'
 import { findAgent } from '../engine/agent-container.ts'
+import { hostsAndWitnesses } from '../engine/cluster.ts'
 import type { Host } from '../engine/hosts.ts'
 import { messageOf, Refusal } from '../model/errors.ts'
 import { contentOf } from '../model/single-file-archive.ts'
@@ -28,9 +29,11 @@ interface ClusterNotifySettings {
   current: Host[]
 }
 
-export async function readNotifySettings({ hosts }: Resources): Promise<ClusterNotifySettings> {
+/** A witness needs the settings too, because only the witness can report the loss of both servers. */
+export async function readNotifySettings(resources: Resources): Promise<ClusterNotifySettings> {
+  const reachable = await Promise.all(hostsAndWitnesses(resources).map((hosts) => hosts.reachable()))
   const copies = await Promise.all(
-    (await hosts.reachable()).map(async (host) => {
+    reachable.flat().map(async (host) => {
       const settings = parseNotifySettings(await readAgentFile(host, notifySettingsFile))
       const isConfirmed =
         settings && parseNotifyResult(await readAgentFile(host, notifyResultFile))?.version === settings.version
@@ -47,13 +50,10 @@ export async function readNotifySettings({ hosts }: Resources): Promise<ClusterN
 }
 
 /** Waits until the agent uses the settings. @returns why the trial has failed, or '' */
-export async function applyNotifySettings(
-  { clock, hosts }: Resources,
-  host: Host,
-  settings: NotifySettings,
-): Promise<string> {
+export async function applyNotifySettings(resources: Resources, host: Host, settings: NotifySettings): Promise<string> {
   const { engine, name } = host
-  if (hosts.failureOf(host)) throw hosts.failureOf(host)
+  const { clock } = resources
+  for (const hosts of hostsAndWitnesses(resources)) if (hosts.failureOf(host)) throw hosts.failureOf(host)
   const agent = await findAgent(engine)
   if (agent === undefined)
     throw new Refusal(`${name} has no container of Rollcall's agent. Set the agent's option notify.url_file there`)
@@ -83,7 +83,8 @@ export async function applyNotifySettings(
 export async function spreadNotifySettings(resources: Resources, known?: ClusterNotifySettings): Promise<boolean> {
   const { newest, current } = known ?? (await readNotifySettings(resources))
   if (newest === undefined) return true
-  const results = resources.hosts.all
+  const results = hostsAndWitnesses(resources)
+    .flatMap((hosts) => hosts.all)
     .filter((host) => !current.includes(host))
     .map((host) =>
       applyNotifySettings(resources, host, newest).then(

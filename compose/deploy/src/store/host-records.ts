@@ -1,6 +1,7 @@
-/** Which hosts the user has drained or abandoned. Each such host has a key, which holds the time. */
+/** Which hosts the user has drained or abandoned, and which hosts are witnesses. Each such host has a key, which holds the time or the role. */
 import { abandonedPrefix } from 'registry/abandoned-hosts'
 import { type Client, textOf } from 'registry/client'
+import { witnessMark } from 'registry/witnesses'
 import type { Cluster } from '../engine/cluster.ts'
 import { Refusal } from '../model/errors.ts'
 import { inRegistry } from './records.ts'
@@ -8,15 +9,33 @@ import { inRegistry } from './records.ts'
 const prefixes = { drained: 'rollcall/deploy/drained/', abandoned: abandonedPrefix }
 
 type HostMark = keyof typeof prefixes
+type Freshness = 'stale' | 'consistent'
 
 /** The time at which each host got the mark, in ISO format. */
 export async function markedHosts(
+  registry: Client,
+  mark: HostMark,
+  freshness: Freshness = 'consistent',
+): Promise<Map<string, string>> {
+  return new Map((await readMarks(registry, mark, freshness)).filter(([, value]) => value !== witnessMark))
+}
+
+/** The hosts that get nothing from a deployment. `witnesses` also has the witnesses that have left the cluster. Needs no quorum. */
+export async function excludedHosts(registry: Client): Promise<{ abandoned: string[]; witnesses: string[] }> {
+  const marks = await readMarks(registry, 'abandoned', 'stale')
+  return {
+    abandoned: marks.flatMap(([name, value]) => (value === witnessMark ? [] : name)),
+    witnesses: marks.flatMap(([name, value]) => (value === witnessMark ? name : [])),
+  }
+}
+
+async function readMarks(
   { kv }: Client,
   mark: HostMark,
-  freshness: 'stale' | 'consistent' = 'consistent',
-): Promise<Map<string, string>> {
+  freshness: Freshness,
+): Promise<[name: string, value: string][]> {
   const { value: pairs } = await inRegistry(() => kv.list(prefixes[mark], { [freshness]: true }))
-  return new Map(pairs.map((pair) => [pair.Key.slice(prefixes[mark].length), textOf(pair)]))
+  return pairs.map((pair) => [pair.Key.slice(prefixes[mark].length), textOf(pair)])
 }
 
 /** Keeps the time of an earlier mark. */

@@ -208,7 +208,7 @@ export const plantedBugs: Record<string, PlantedBug> = {
   },
   'hosts: a host leaves with the backups': {
     file: 'cli/installation/evacuation.ts',
-    find: 'evacuateBackups(cluster, host, others)',
+    find: 'evacuateBackups(cluster, host, receivers)',
     replace: 'Promise.resolve()',
     foundBy: 'hosts',
   },

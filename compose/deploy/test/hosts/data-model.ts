@@ -52,7 +52,7 @@ export class DataModel {
     this.hasConsent = false
     bench.writeFile('db', '/rows/file', `write ${++this.#writes}`)
     this.#lastBackup = undefined
-    if (this.#protection === 'none' || bench.membership.members.size < 2) return
+    if (this.#protection === 'none' || bench.membership.servers.length < 2) return
     const before = this.#backups()
     await bench.during(bench.expect('backup now shop'))
     this.#lastBackup = this.#backups().find((id) => !before.includes(id))

@@ -6,6 +6,7 @@ import assert from 'node:assert/strict'
 import fs from 'node:fs'
 import { Socket } from 'node:net'
 import { dataUnit } from 'registry/ownership'
+import { witnessKey, witnessMark } from 'registry/witnesses'
 import { fail } from 'rollcall-installer/lib/errors'
 import { TurnLock } from 'rollcall-installer/lib/turn-lock'
 import { runHostCommand } from '../../src/cli/installation/host-command.ts'
@@ -74,8 +75,9 @@ export class HostBench extends ProjectBench {
     const { api } = this.agent.node
     const [model] = api.members('lan')
     api.members = () =>
-      [...this.membership.members.values()].map(({ name, address, isAlive }) => ({
+      [...this.membership.members.values()].map(({ name, address, isWitness, isAlive }) => ({
         ...model!,
+        tags: { ...model!.tags, witness: isWitness ? '1' : '0' },
         name,
         address: { ...model!.address, host: address },
         status: isAlive() ? 'alive' : 'failed',
@@ -102,6 +104,19 @@ export class HostBench extends ProjectBench {
 
   isAlive(name: string): boolean {
     return this.membership.members.get(name)?.isAlive() === true
+  }
+
+  /** The containers, volumes and files that a host has besides Rollcall's installation. */
+  contentsOfWitness(name: string): string[] {
+    const { containers, volumes } = this.engineOf(name)
+    const files = fs.existsSync(this.rootOf(name))
+      ? fs.readdirSync(this.rootOf(name), { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile())
+      : []
+    return [
+      ...containers.map((container) => container.name).filter((each) => each !== 'network'),
+      ...volumes.keys(),
+      ...files.map((file) => `${file.parentPath}/${file.name}`),
+    ]
   }
 
   /** Fails unless the members reach each other, and their containers reach the host. */
@@ -166,7 +181,9 @@ export class HostBench extends ProjectBench {
 
   /** For the other commands of the plugin. */
   override cluster(): ReturnType<ProjectBench['cluster']> {
-    const strangers = [...this.servers.keys()].filter((name) => !this.membership.members.has(name))
+    const strangers = [...this.servers.keys()].filter(
+      (name) => !this.membership.members.has(name) || this.membership.members.get(name)?.isWitness,
+    )
     this.formerHosts = [...this.formerHosts, ...strangers]
     return super.cluster()
   }
@@ -253,18 +270,32 @@ export class HostBench extends ProjectBench {
 
   // The effects of the scripts.
 
-  async admit(server: ServerDouble, role: { address: string; joinAddress: string; isVoter: boolean }): Promise<void> {
+  async admit(
+    server: ServerDouble,
+    role: { address: string; joinAddress: string; isVoter: boolean; isWitness?: boolean | undefined },
+  ): Promise<void> {
     const { name } = server
-    const { address, joinAddress, isVoter } = role
+    const { address, joinAddress, isVoter, isWitness = false } = role
     Object.assign(server, { agent: server.images, isAgentRunning: true, hasClusterData: true })
     Object.assign(server.settings, {
       NODE_NAME: name,
       PUBLIC_IP: address,
       JOIN_IP: joinAddress,
       COMPOSE_FILE: 'compose.yml:network.yml:secure.yml',
+      WITNESS: isWitness ? 'yes' : '',
       ...(!isVoter && { READ_REPLICA: 'yes' }),
     })
-    this.membership.members.set(name, { name, address, isVoter, isAlive: () => server.isUp && server.isAgentRunning })
+    this.membership.members.set(name, {
+      name,
+      address,
+      isVoter,
+      isWitness,
+      isAlive: () => server.isUp && server.isAgentRunning,
+    })
+    // The leader's duty.
+    const { kv } = this.agent.client
+    if (isWitness) await kv.put(witnessKey(name), witnessMark)
+    else if ((await kv.text(witnessKey(name), { stale: true })) === witnessMark) await kv.delete(witnessKey(name))
     const HostConfig = { Binds: ['/run/docker.sock:/var/run/docker.sock'] }
     this.engineOf(name).create('network', { ...structuredClone(this.#networkContainer), HostConfig })
   }

@@ -6,7 +6,7 @@ import { Failure, fail } from 'rollcall-installer/lib/errors'
 import { inParallel } from 'rollcall-installer/lib/waiting'
 import { failForObstacles } from 'rollcall-installer/remote/facts'
 import { parseSshUrl } from '../../src/cli/access/host-access.ts'
-import { readMembers } from '../../src/cli/access/members.ts'
+import { currentMembers, splitByRole } from '../../src/cli/access/members.ts'
 import { type KnownHost, readSettings, writeSettings } from '../../src/cli/access/settings.ts'
 import type { Server, ServerAddress } from '../../src/cli/installation/host-machine.ts'
 import type {
@@ -18,11 +18,10 @@ import type {
 } from '../../src/cli/installation/laptop.ts'
 import type { Clock } from '../../src/engine/clock.ts'
 import type { Cluster } from '../../src/engine/cluster.ts'
-import { type Host, Hosts } from '../../src/engine/hosts.ts'
+import type { Host } from '../../src/engine/hosts.ts'
 import type { VisitorNetwork } from '../../src/engine/visitor-network.ts'
 import { HostUnreachable, PluginError } from '../../src/model/errors.ts'
 import { type Resources, resourcesOf } from '../../src/resources/resources.ts'
-import { markedHosts } from '../../src/store/host-records.ts'
 import { overviewOf } from '../histories/bench-status.ts'
 import type { HostBench } from './host-bench.ts'
 import { MachineDouble } from './machine-double.ts'
@@ -104,9 +103,7 @@ export class LaptopDouble implements Laptop {
     if (settings === undefined) throw new PluginError(400, 'not connected to a cluster')
     const registry = this.#registry(settings.hosts)
     // The catalog also has the node of the agent double.
-    const members = (await readMembers(registry)).filter(({ name }) => bench.servers.has(name))
-    const abandoned = await markedHosts(registry, 'abandoned', 'stale')
-    const names = members.map(({ name }) => name).filter((name) => keepsAbandoned || !abandoned.has(name))
+    const members = (await currentMembers(registry, keepsAbandoned)).filter(({ name }) => bench.servers.has(name))
     const unknown = members.filter(
       ({ name }) => bench.isAlive(name) && !settings.hosts.some((host) => host.name === name),
     )
@@ -114,12 +111,16 @@ export class LaptopDouble implements Laptop {
       const found = unknown.map(({ name, address }) => ({ name, url: `ssh://root@${name}`, memberAddress: address }))
       await writeSettings(process.env, { ...settings, hosts: [...settings.hosts, ...found] })
     }
-    const hosts = new Hosts(names.map((name) => this.#host(name, name === lostHost)))
+    const { hosts, witnesses } = splitByRole(
+      members.map(({ name }) => this.#host(name, name === lostHost)),
+      members,
+    )
     const log = (line: string): void => console.error(line)
     try {
-      return await work(this.resourcesOf({ hosts, registry, clock: this.clock, log, close: () => {} }))
+      return await work(this.resourcesOf({ hosts, witnesses, registry, clock: this.clock, log, close: () => {} }))
     } finally {
       hosts.close()
+      witnesses.close()
     }
   }
 

@@ -139,7 +139,7 @@ export function machineContract(currentCluster: () => ContractCluster): void {
       name: 'host3',
       contact: { way: 'direct', address, memberAddress: memberAddress(one), isSecure: true, hasNetwork: true },
       joinToken: await one.machine.createJoinToken({ managementToken, uses: 1 }),
-      role: undefined,
+      role: {},
     })
     assert.deepEqual(await one.machine.ask('await-votes', { hosts: ['host3'], seconds: 120 }), { ok: true, voters: 3 })
     assert.equal((await three.machine.examine()).cluster, one.cluster)

@@ -1,4 +1,5 @@
 /** A login to a `ServerDouble`. The scripts are reduced to their effects and their refusals. `machine-contract.ts` compares the double with SSH. */
+import { rollcallVersion } from 'registry/versions'
 import type { PortProbe } from 'rollcall-installer/lib/blocked-ports'
 import type { EntrySettings } from 'rollcall-installer/lib/entry-settings'
 import { Failure, fail } from 'rollcall-installer/lib/errors'
@@ -64,7 +65,11 @@ export class MachineDouble implements HostMachine {
   }
 
   readFile(path: string) {
-    return this.run(() => fail(`could not read ${path} on ${this.label}: No such file or directory`))
+    return this.run(() => {
+      const { files } = this.server
+      if (files && path.endsWith('/compose/compose.yml')) return files === rollcallVersion ? 'WITNESS' : ''
+      return fail(`could not read ${path} on ${this.label}: No such file or directory`)
+    })
   }
 
   installedImages() {
@@ -104,7 +109,7 @@ export class MachineDouble implements HostMachine {
       const { server } = this
       this.#requireFiles()
       if (!server.images) fail(`scripts/join.sh failed on ${server.name}: no images`)
-      if (request.kind === 'create') await this.#create(request.address)
+      if (request.kind === 'create') await this.#create(request)
       else if (request.kind === 'enter') await this.#enter(request)
       else await this.#complete()
       if (entry)
@@ -213,10 +218,11 @@ export class MachineDouble implements HostMachine {
     )
   }
 
-  async #create(address: string): Promise<void> {
+  async #create({ address, isInTunnel, isWitness }: JoinRequest & { kind: 'create' }): Promise<void> {
+    if (isInTunnel) throw new Error('the double has no tunnel')
     if (this.#bench.membership.members.size > 0) throw new Error(`${this.server.name} creates a second cluster`)
     this.server.unshownToken = managementToken
-    await this.#bench.admit(this.server, { address, joinAddress: '', isVoter: true })
+    await this.#bench.admit(this.server, { address, joinAddress: '', isVoter: true, isWitness })
   }
 
   async #enter({ contact, joinToken, role }: JoinRequest & { kind: 'enter' }): Promise<void> {
@@ -233,7 +239,8 @@ export class MachineDouble implements HostMachine {
     await this.#bench.admit(server, {
       address: contact.address,
       joinAddress: contact.memberAddress,
-      isVoter: role?.votes ?? true,
+      isVoter: role.votes ?? true,
+      isWitness: role.isWitness,
     })
   }
 

@@ -9,6 +9,8 @@ export interface Member {
   name: string
   address: string
   isVoter: boolean
+  /** Undefined for a release that does not know witnesses. */
+  isWitness: boolean | undefined
   isAlive(): boolean
 }
 
@@ -36,6 +38,10 @@ export class MembershipDouble {
     return [...this.members.values()].filter(({ isVoter }) => isVoter)
   }
 
+  get servers(): Member[] {
+    return [...this.members.values()].filter(({ isWitness }) => !isWitness)
+  }
+
   get hasQuorum(): boolean {
     return this.voters.filter(({ isAlive }) => isAlive()).length > this.voters.length / 2
   }
@@ -49,11 +55,12 @@ export class MembershipDouble {
     const answers: { [Name in Question]?: (args: ArgumentsOf<Name>) => ReturnType<Questions[Name]> | undefined } = {
       'has-leader': () => this.hasQuorum,
       members: () =>
-        [...this.members.values()].map(({ name, address, isVoter, isAlive }) => ({
+        [...this.members.values()].map(({ name, address, isVoter, isWitness, isAlive }) => ({
           name,
           status: isAlive() ? 'alive' : 'failed',
           address,
           isVoter,
+          ...(isWitness !== undefined && { isWitness }),
         })),
       may: () => token === managementToken,
       'save-deploy-token': () => this.hasQuorum,

@@ -17,6 +17,8 @@ interface Intent {
   line: string
   joining: string[]
   leaving?: string
+  /** The joining host that is to be a witness. */
+  witness?: string | undefined
   /** Checks the result, apart from the members. */
   check?(): void
 }
@@ -46,6 +48,7 @@ class Sequence {
   readonly #data: DataModel
   /** The hosts that the user takes for the members. */
   #members: string[] = []
+  #witness: string | undefined
   /** The hosts that have failed during the present command, and will return. */
   readonly #failed = new Set<string>()
   /** The cluster refuses a new host with such a name. */
@@ -61,12 +64,17 @@ class Sequence {
 
   async run(length: number): Promise<void> {
     const first = this.#spares.slice(0, Math.max(this.#data.hostsMin, this.#pick([1, 2, 3, 3, 3, 4])))
-    await this.#achieve({ line: `init --yes ${logins(first)}`, joining: first })
+    const witness = first.length === 3 && this.#random.chance(0.5) ? this.#pick(first) : undefined
+    if (witness) this.#note('init with a witness')
+    const servers = logins(first.filter((name) => name !== witness))
+    const line = `init --yes ${witness ? `--witness root@${witness} ` : ''}${servers}`
+    await this.#achieve({ line, joining: first, witness })
     await this.#data.deploy()
     for (let step = 0; step < length; step++) {
       await this.#data.write()
       await this.#achieve(this.#nextIntent())
       await this.#data.check()
+      this.#checkWitness()
     }
   }
 
@@ -93,12 +101,28 @@ class Sequence {
     const [spare] = this.#spares
     const holder = this.#data.host
     const host = holder && this.#random.chance(0.5) ? holder : this.#pick(members)
-    const canLose = members.length > 1
+    const canLose = this.#canSpare(host)
+    const isWitness = host === this.#witness
+    const serverCount = this.#bench.membership.servers.length
+    const canReplace = !isWitness || serverCount > 1
     const choices: Record<string, false | undefined | '' | (() => Intent)> = {
       init: () => ({ line: `init --yes ${logins(members)}`, joining: [] }),
       add: spare && (() => ({ line: `host add --yes root@${spare}`, joining: [spare] })),
+      'add a witness':
+        !this.#witness &&
+        serverCount > 1 &&
+        spare &&
+        (() => ({ line: `host add --yes --witness root@${spare}`, joining: [spare], witness: spare })),
       remove: canLose && (() => ({ line: `host remove --yes ${host}`, joining: [], leaving: host })),
-      replace: spare && (() => ({ line: `host replace --yes ${host} root@${spare}`, joining: [spare], leaving: host })),
+      replace:
+        canReplace &&
+        spare &&
+        (() => ({
+          line: `host replace --yes ${host} root@${spare}`,
+          joining: [spare],
+          leaving: host,
+          witness: isWitness ? spare : undefined,
+        })),
       'remove a lost host':
         canLose &&
         (() => {
@@ -107,10 +131,16 @@ class Sequence {
         }),
       'replace a wiped host':
         canLose &&
+        canReplace &&
         (() => {
           this.#lose(host)
           bench.wipe(host)
-          return { line: `host replace --yes ${host} root@${host}`, joining: [host], leaving: host }
+          return {
+            line: `host replace --yes ${host} root@${host}`,
+            joining: [host],
+            leaving: host,
+            witness: isWitness ? host : undefined,
+          }
         }),
       reboot: () => {
         const chosen = this.#random.chance(0.5) ? members : [host]
@@ -137,6 +167,7 @@ class Sequence {
     }
     const [name, create] = this.#pick(Object.entries(choices).filter(([, each]) => each))
     this.#note(name)
+    if (isWitness && /^(remove|replace)/.test(name)) this.#note('the witness leaves')
     return (create as () => Intent)()
   }
 
@@ -160,7 +191,9 @@ class Sequence {
     }
     this.#members = [...this.#members.filter((name) => name !== intent.leaving), ...intent.joining].sort()
     if (intent.leaving && !this.#members.includes(intent.leaving)) bench.wipe(intent.leaving)
+    this.#witness = intent.witness ?? (this.#witness === intent.leaving ? undefined : this.#witness)
     intent.check?.()
+    this.#checkWitness()
     assert.deepEqual(bench.membership.voters.map(({ name }) => name).sort(), this.#members, 'the voters')
     assert.deepEqual(
       readSettings(process.env)
@@ -170,6 +203,18 @@ class Sequence {
       'the saved hosts',
     )
     bench.assertConnected()
+  }
+
+  #checkWitness(): void {
+    const bench = this.#bench
+    const witnesses = [...bench.membership.members.values()].flatMap(({ name, isWitness }) => (isWitness ? name : []))
+    assert.deepEqual(witnesses, this.#witness ? [this.#witness] : [], 'the witnesses')
+    for (const name of witnesses) assert.deepEqual(bench.contentsOfWitness(name), [], `the contents of ${name}`)
+  }
+
+  /** A cluster needs a host for the data. */
+  #canSpare(name: string): boolean {
+    return this.#members.some((other) => other !== name && other !== this.#witness)
   }
 
   /** Follows the advice for a lost host whose data had no backup. */
@@ -261,7 +306,7 @@ class Sequence {
 
   /** A wiped host that has joined again is the new host. */
   #canLose(name: string): boolean {
-    return !this.#data.hasLost(name) && this.#members.length > 1
+    return !this.#data.hasLost(name) && this.#canSpare(name)
   }
 
   /** The failed hosts return, and the hosts get a moment before the next command. */

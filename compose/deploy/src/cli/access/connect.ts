@@ -5,6 +5,7 @@ import { existsSync, rmSync } from 'node:fs'
 import { hostname as ownName } from 'node:os'
 import { print, printError } from 'registrator/print'
 import { findAgent } from '../../engine/agent-container.ts'
+import { hostsAndWitnesses, isWitnessName } from '../../engine/cluster.ts'
 import { messageOf } from '../../model/errors.ts'
 import { UsageError } from '../command-line.ts'
 import { createContext, linkPlugin, removeContext } from './context.ts'
@@ -42,21 +43,24 @@ export async function connectCluster(
     await enroll(environment, logins, withKeyFiles(environment, await choicesOf(environment, logins, request)))
     // The check uses the saved token, as later commands do.
     const cluster = await openCluster({ ...environment, CONSUL_HTTP_TOKEN: '' }, logins)
-    const { hosts } = cluster
-    const reachable = await hosts.reachable()
+    const groups = hostsAndWitnesses(cluster)
+    const reachable = (await Promise.all(groups.map((hosts) => hosts.reachable()))).flat()
+    const all = groups.flatMap((hosts) => hosts.all)
     const saved = readSettings(environment)?.hosts
-    const width = Math.max(...hosts.all.map(({ name }) => name.length))
-    for (const host of hosts.all) {
-      const url = saved?.find(({ name }) => name === host.name)?.url
-      print(hosts.failureOf(host)?.message ?? `${host.name.padEnd(width)}  ${url}`)
-    }
+    const width = Math.max(...all.map(({ name }) => name.length))
+    for (const hosts of groups)
+      for (const host of hosts.all) {
+        const url = saved?.find(({ name }) => name === host.name)?.url
+        const role = isWitnessName(cluster, host.name) ? '  (witness)' : ''
+        print(hosts.failureOf(host)?.message ?? `${host.name.padEnd(width)}  ${url}${role}`)
+      }
     cluster.close()
-    print(`Connected to ${reachable.length} of ${hosts.all.length} hosts.`)
+    print(`Connected to ${reachable.length} of ${all.length} hosts.`)
     await linkPlugin(environment)
     print('To deploy a project, run: docker rollcall compose up -d')
     if (request.createsContext) print(await createContext(environment))
     if (variables.ROLLCALL_ENGINES) printError('Warning: ROLLCALL_ENGINES is set, and overrides these settings.')
-    return reachable.length === hosts.all.length ? 0 : 1
+    return reachable.length === all.length ? 0 : 1
   } finally {
     logins.close()
   }

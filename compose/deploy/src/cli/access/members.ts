@@ -1,7 +1,9 @@
 /** Reads the members of the cluster. Needs no quorum. */
 import { type CheckShape, type Client, UnexpectedAnswer, Unreachable } from 'registry/client'
 import { parseEndpoint, type TunnelHostShape, tunnelAddressOf } from 'registry/network-peers'
+import { type Host, Hosts } from '../../engine/hosts.ts'
 import { messageOf, PluginError } from '../../model/errors.ts'
+import { excludedHosts } from '../../store/host-records.ts'
 import { tokenAdvice } from './deploy-token.ts'
 
 export interface Member {
@@ -9,18 +11,38 @@ export interface Member {
   address: string
   /** Set if `address` is inside the private network. A host behind NAT has no public address. */
   tunnel?: { publicAddress: string | undefined }
+  /** Undefined unless gossip tells. */
+  isWitness?: boolean
 }
 
 const left = 3
+
+/** The members that a command may use, and their roles. Abandoned hosts count as having left, unless `keepsAbandoned` is set. */
+export async function currentMembers(registry: Client, keepsAbandoned: boolean): Promise<Member[]> {
+  const marks = excludedHosts(registry)
+  // `readMembers` has the better message.
+  marks.catch(() => {})
+  const members = await readMembers(registry)
+  const { abandoned, witnesses } = await marks
+  return members
+    .filter(({ name }) => keepsAbandoned || !abandoned.includes(name))
+    .map((member) => ({ ...member, isWitness: member.isWitness ?? witnesses.includes(member.name) }))
+}
+
+/** Keeps the witnesses out of the hosts that run projects. */
+export function splitByRole(all: readonly Host[], members: readonly Member[]): { hosts: Hosts; witnesses: Hosts } {
+  const isWitness = (host: Host): boolean => members.some((member) => member.name === host.name && member.isWitness)
+  return { hosts: new Hosts(all.filter((host) => !isWitness(host))), witnesses: new Hosts(all.filter(isWitness)) }
+}
 
 /** Gossip forgets a failed member when agents restart, and the catalog lacks a member that joined without a leader, so both count. */
 export async function readMembers(registry: Client): Promise<Member[]> {
   try {
     const [{ value: gossip }, catalog] = await Promise.all([registry.agent.members(), catalogMembers(registry)])
     const members = new Map(catalog.map((member) => [member.name, member]))
-    for (const { Name: name, Addr: address, Status } of gossip) {
+    for (const { Name: name, Addr: address, Status, Tags } of gossip) {
       if (Status === left) members.delete(name)
-      else members.set(name, { name, address })
+      else members.set(name, { name, address, ...(Tags?.witness && { isWitness: Tags.witness === '1' }) })
     }
     // An agent always lists itself, unless the token may not see it.
     if (gossip.length === 0) throw new UnexpectedAnswer(403, 'the token may not read nodes')

@@ -4,14 +4,13 @@ import { tokenSource } from 'registry/connect'
 import { findAgent } from '../../engine/agent-container.ts'
 import type { Cluster } from '../../engine/cluster.ts'
 import { Engine } from '../../engine/engine.ts'
-import { type Host, Hosts } from '../../engine/hosts.ts'
+import type { Host } from '../../engine/hosts.ts'
 import { HostUnreachable, messageOf, PluginError } from '../../model/errors.ts'
-import { markedHosts } from '../../store/host-records.ts'
 import { systemNetwork } from '../sites/system-network.ts'
 import { confirmedHost, guessUrl, localUrl, tunnelUrl } from './discovery.ts'
 import { enroll } from './enrollment.ts'
 import { Logins } from './logins.ts'
-import { type Member, readMembers } from './members.ts'
+import { currentMembers, type Member, splitByRole } from './members.ts'
 import {
   type AgentAccess,
   type AgentHost,
@@ -70,15 +69,7 @@ async function assemble(
   const credentials = { ...environment, CONSUL_HTTP_TOKEN: environment.CONSUL_HTTP_TOKEN || settings?.token }
   const send = sendThrough(agents)
   const registry = hasAddress ? registryAt(environment) : registryThrough(agents, credentials, send)
-  const currentMembers = async (): Promise<Member[]> => {
-    const marks = markedHosts(registry, 'abandoned', 'stale')
-    // `readMembers` has the better message.
-    marks.catch(() => {})
-    const all = await readMembers(registry)
-    const abandoned = await marks
-    return all.filter(({ name }) => keepsAbandoned || !abandoned.has(name))
-  }
-  const members = await currentMembers()
+  const members = await currentMembers(registry, keepsAbandoned)
 
   const entryOf = ({ name, address }: Member) =>
     known.find((host) => host.name === name && (host.memberAddress ?? address) === address)
@@ -133,17 +124,19 @@ async function assemble(
     const message = `ROLLCALL_ENGINES does not list it. Add ${name}=ssh://USER@${address}${member.tunnel && !member.tunnel.publicAddress ? '?jump=USER@HOST' : ''}, or ${name}=none if it has no Docker`
     return { name, address, engine: new Engine(name, () => Promise.reject(new Error(message))) }
   })
-  const hosts = new Hosts((await Promise.all(all)).flat())
+  const { hosts, witnesses } = splitByRole((await Promise.all(all)).flat(), members)
   await logins.prompt()
   return {
     hosts,
+    witnesses,
     registry,
     agent: () => ({ send: hasAddress ? sendTo(environment) : send, token: tokenSource({}, credentials)() }),
     visitorNetwork: systemNetwork(environment),
     log: printError,
-    isOutdated: async () => JSON.stringify(await currentMembers()) !== JSON.stringify(members),
+    isOutdated: async () => JSON.stringify(await currentMembers(registry, keepsAbandoned)) !== JSON.stringify(members),
     close: () => {
       hosts.close()
+      witnesses.close()
       logins.close()
     },
   }

@@ -1,8 +1,8 @@
 /** `docker rollcall hosts`: shows which hosts take containers. Needs no quorum. */
 import { print } from 'registrator/print'
-import type { Cluster } from '../../engine/cluster.ts'
+import { type Cluster, isWitnessName } from '../../engine/cluster.ts'
 import type { Host } from '../../engine/hosts.ts'
-import { PluginError } from '../../model/errors.ts'
+import { PluginError, Refusal } from '../../model/errors.ts'
 import { resourcesOf } from '../../resources/resources.ts'
 import { markedHosts } from '../../store/host-records.ts'
 import { type Command, parseOperands, UsageError } from '../command-line.ts'
@@ -14,6 +14,7 @@ export async function hosts(cluster: Cluster): Promise<number> {
     resourcesOf(cluster).inventory.containers(''),
     markedHosts(cluster.registry, 'drained', 'stale'),
     markedHosts(cluster.registry, 'abandoned', 'stale'),
+    cluster.witnesses?.reachable(),
   ])
   const names = new Set([...cluster.hosts.all.map(({ name }) => name), ...drained.keys(), ...abandoned.keys()])
   const rows = [...names].sort().map((name) => {
@@ -24,6 +25,8 @@ export async function hosts(cluster: Cluster): Promise<number> {
     const count = state === 'reachable' ? containers.filter((each) => each.host === host).length : '-'
     return [name, state, availability, `${count}`, since?.replace(/\.\d+/, '') ?? '']
   })
+  for (const host of cluster.witnesses?.all ?? [])
+    rows.push([host.name, cluster.witnesses?.failureOf(host) ? 'unreachable' : 'reachable', 'witness', '-', ''])
   print(table([['HOST', 'STATUS', 'AVAILABILITY', 'CONTAINERS', 'SINCE'], ...rows]))
   return 0
 }
@@ -39,9 +42,21 @@ export function parseHostArguments(
   return { name: operands[0] as string, isConfirmed: flags.has('yes') }
 }
 
-export function hostNamed({ hosts }: Cluster, name: string): Host {
+/** For the commands that also accept a witness. */
+export function requireMember(cluster: Cluster, name: string): void {
+  if (!isWitnessName(cluster, name)) hostNamed(cluster, name)
+}
+
+export function hostNamed(cluster: Cluster, name: string): Host {
+  const { hosts } = cluster
   const host = hosts.all.find((each) => each.name === name)
   if (host !== undefined) return host
   const names = hosts.all.map((each) => each.name).sort()
-  throw new PluginError(404, `there is no host ${JSON.stringify(name)}. The hosts are ${names.join(', ')}.`)
+  if (isWitnessName(cluster, name))
+    throw new Refusal(`${name} is a witness, which has no containers or data. The other hosts are ${names.join(', ')}.`)
+  const witnesses = cluster.witnesses?.all.map((each) => `${each.name} (a witness)`) ?? []
+  throw new PluginError(
+    404,
+    `there is no host ${JSON.stringify(name)}. The hosts are ${[...names, ...witnesses].join(', ')}.`,
+  )
 }

@@ -7,6 +7,8 @@ import type { HostFacts } from 'rollcall-installer/remote/facts'
 /** An address for each host, in the order of the hosts. The address is empty if none suits. */
 export type AddressChoice = string[]
 
+type LoggedInHost = HostFacts & { loginAddresses?: string[] }
+
 /** Each choice that fails takes the time of a port test. */
 const choicesMax = 4
 
@@ -39,6 +41,18 @@ export function addressChoices(
     .filter((choice) => !choice.includes('') && new Set(choice).size === choice.length)
   const distinct = new Map([best, ...alternatives].map((choice) => [choice.join(), choice]))
   return [best, ...[...distinct.values()].slice(1, choicesMax)]
+}
+
+/**
+ * The IPv4 address at which the internet reaches a host. A provider may translate the address of the login to the host, but several hosts
+ * with one such address are behind a router.
+ */
+export function publicEndpoint(host: LoggedInHost, all: readonly LoggedInHost[]): string | undefined {
+  const own = rankedAddresses(host, undefined)
+  const translated = (host.loginAddresses ?? []).filter(
+    (address) => !all.some((other) => other !== host && other.loginAddresses?.includes(address)),
+  )
+  return [...own, ...translated].find((address) => familyOf(address) === 4 && isInternetAddress(address))
 }
 
 function parseSubnet(text: string): { network: string; prefixLength: number } {

@@ -5,6 +5,7 @@ import { type OverviewShape, survivalAdvice, survivalAnswer } from 'registry/ove
 import type { Ownership } from 'registry/ownership'
 import { fail } from 'rollcall-installer/lib/errors'
 import type { Clock } from '../../engine/clock.ts'
+import { hostsAndWitnesses, isWitnessName } from '../../engine/cluster.ts'
 import { messageOf } from '../../model/errors.ts'
 import { unitTitle } from '../../model/failover/failover-records.ts'
 import { runLabel } from '../../model/jobs/job-labels.ts'
@@ -23,18 +24,19 @@ import type { Laptop } from './laptop.ts'
 /** Fails unless each of the chosen hosts is reachable, and has an agent. */
 export async function examineMembers(
   laptop: Laptop,
-  { hosts }: Resources,
+  cluster: Resources,
   isChosen: (name: string) => boolean,
   rootOption = '',
 ): Promise<Server[]> {
   // Saves the URLs of hosts that have joined since the last command.
-  await hosts.reachable()
+  const groups = hostsAndWitnesses(cluster)
+  await Promise.all(groups.map((hosts) => hosts.reachable()))
   const saved = readSettings(process.env)?.hosts ?? []
-  const addresses = hosts.all
-    .filter(({ name }) => isChosen(name))
-    .map((host) => {
+  const addresses = groups
+    .flatMap((hosts) => hosts.all.map((host) => ({ host, failure: hosts.failureOf(host) })))
+    .filter(({ host }) => isChosen(host.name))
+    .map(({ host, failure }) => {
       const url = saved.find(({ name }) => name === host.name)?.url
-      const failure = hosts.failureOf(host)
       if (failure)
         fail(
           `${failure.message}\nNo host was changed. If ${host.name} is gone, run "docker rollcall host replace ${host.name} USER@NEW" or "docker rollcall host remove ${host.name}".`,
@@ -120,6 +122,7 @@ export async function runningDeployment({ records, registry }: Resources): Promi
 
 /** An interrupted run is not repeated. */
 export async function awaitScheduledJobs(cluster: Resources, name: string, seconds: number): Promise<void> {
+  if (isWitnessName(cluster, name)) return
   const obstacle = await awaitNoObstacle(cluster.clock, seconds, async () => {
     const run = (await hostNamed(cluster, name).engine.containers.list({ label: [runLabel] })).find(
       ({ State }) => State === 'running' || State === 'created',

@@ -3,17 +3,18 @@ import { entryService } from 'registry/entry-point'
 import { nameserversLabel } from 'registry/spanning-networks'
 import { fail } from 'rollcall-installer/lib/errors'
 import { type Phase, phase } from 'rollcall-installer/lib/phases'
+import { hostsAndWitnesses, isWitnessName } from '../../engine/cluster.ts'
 import { dataOnHost } from '../../model/recorded-data.ts'
 import type { Resources } from '../../resources/resources.ts'
-import { markedHosts } from '../../store/host-records.ts'
+import { excludedHosts } from '../../store/host-records.ts'
 import { inRegistry } from '../../store/records.ts'
 import { readMembers } from '../access/members.ts'
 import { readSettings } from '../access/settings.ts'
 import { abandonHost } from '../commands/abandon.ts'
 import { failOver } from '../commands/failover.ts'
-import { hostNamed } from '../commands/hosts.ts'
+import { requireMember } from '../commands/hosts.ts'
 import { awaitNoObstacle, examineMembers, unitsOf } from './connected-cluster.ts'
-import type { Server } from './host-machine.ts'
+import { isWitness, type Server } from './host-machine.ts'
 import type { HostOptions } from './host-options.ts'
 import type { Laptop } from './laptop.ts'
 
@@ -25,6 +26,8 @@ export interface Departure {
   server: Server | undefined
   /** Without a `server`, false means that an earlier run has removed the host. */
   isLost: boolean
+  /** Stays true after the host has left, so that a repeated `replace` passes the role on. */
+  isWitness: boolean
   /** The name is misspelled, or an earlier run has removed every trace of the host. */
   isUnknown: boolean
   /** A host whose agent has left in an interrupted run. */
@@ -51,15 +54,14 @@ export const examineDeparture = (
   laptop.withCluster(
     async (cluster) => {
       const { registry } = cluster
-      const abandoned = [...(await markedHosts(registry, 'abandoned', 'stale')).keys()]
+      const { abandoned, witnesses } = await excludedHosts(registry)
       const takesName = (successor?.chosenName || successor?.name) === name
       // After an interruption, the member of this name may be the new host.
       const isReplaced = takesName && successor?.cluster !== ''
-      const { address = '' } =
-        (!isReplaced && (await readMembers(registry)).find((member) => member.name === name)) || {}
+      const { address = '' } = (!isReplaced && (await readMembers(registry)).find((each) => each.name === name)) || {}
       const url = readSettings(process.env)?.hosts.find((host) => host.name === name)?.url
-      const isUnlisted = !url && !abandoned.includes(name) && !takesName
-      if (isUnlisted && !successor?.cluster) hostNamed(cluster, name)
+      const isUnlisted = !url && ![...abandoned, ...witnesses].includes(name) && !takesName
+      if (isUnlisted && !successor?.cluster) requireMember(cluster, name)
       const { value: gossip } = await inRegistry(() => registry.agent.members())
       const runs = (host: string): boolean => gossip.some(({ Name, Status }) => Name === host && Status === alive)
       const isAlive = address !== '' && runs(name)
@@ -71,11 +73,12 @@ export const examineDeparture = (
       const members = await examineMembers(laptop, cluster, (other) =>
         other === name ? isAlive || isReplaced : !abandoned.includes(other) && (isAlive || runs(other)),
       )
-      const server = isAlive ? members.find((member) => member.name === name) : undefined
-      const remaining = members.filter((member) => member !== server)
-      const [witness = fail('no other host is reachable; create a new cluster, and restore your backups there')] =
-        members
-      const lacksQuorum = !(await findsLeader(laptop, witness, 10))
+      const server = isAlive ? members.find((each) => each.name === name) : undefined
+      const remaining = members.filter((each) => each !== server)
+      const member =
+        members.find((each) => !isWitness(each)) ??
+        fail('no other host is reachable; create a new cluster, and restore your backups there')
+      const lacksQuorum = !(await findsLeader(laptop, member, 10))
       if (
         lacksQuorum &&
         (isAlive || remaining.length > 1 || (await inRegistry(() => registry.status.peers())).value.length > 2)
@@ -83,7 +86,7 @@ export const examineDeparture = (
         fail('the cluster has no leader; see docs/guides/backup-and-recovery.md')
       if (lacksQuorum && !flags.has('recover'))
         fail(
-          `${witness.name} alone has no quorum. Make sure that ${name} is switched off and never starts again with its data, then add --recover`,
+          `${member.name} alone has no quorum. Make sure that ${name} is switched off and never starts again with its data, then add --recover`,
         )
       const { value: proxies } = await inRegistry(() => registry.catalog.service(entryService, { stale: true }))
       const isLost = !isAlive && !isReplaced && (address !== '' || abandoned.includes(name))
@@ -96,6 +99,7 @@ export const examineDeparture = (
       )
       return {
         ...{ name, address, server, isLost, remnant, remaining, abandoned, lacksQuorum },
+        isWitness: isWitnessName(cluster, name) || witnesses.includes(name),
         isUnknown: isUnlisted && address === '',
         isOnlyProxy: proxies.length > 0 && proxies.every(({ Node }) => Node === name),
         notes: await dataNotes(cluster, name, isLost, isAlive),
@@ -113,8 +117,9 @@ async function findsLeader({ clock }: Laptop, { machine }: Server, seconds: numb
 }
 
 /** A reachable host is lost only if it was wiped. */
-async function requireLost({ hosts }: Resources, name: string): Promise<void> {
-  const { engine } = (await hosts.reachable()).find((host) => host.name === name) ?? {}
+async function requireLost(cluster: Resources, name: string): Promise<void> {
+  const reachable = await Promise.all(hostsAndWitnesses(cluster).map((hosts) => hosts.reachable()))
+  const { engine } = reachable.flat().find((host) => host.name === name) ?? {}
   if (!engine) return
   const containers = await engine.containers.list({})
   if (containers.some(({ Labels, Image }) => nameserversLabel in Labels || Image.startsWith('rollcall/')))
@@ -158,6 +163,17 @@ export function lossPhases(laptop: Laptop, departure: Departure, token: string):
       },
       lacksQuorum,
     ),
+    departure.isWitness ? [] : rescuePhases(laptop, departure),
+    phase(`Remove the vote and the tokens of ${name}`, async () => {
+      if ((await machine.ask('find-host', { host: name }, token))?.state === 'unknown') return
+      await machine.removeLostHost({ name, managementToken: token })
+    }),
+  ].flat()
+}
+
+function rescuePhases(laptop: Laptop, departure: Departure): Phase[] {
+  const { name } = departure
+  return [
     phase(`Let the standbys take over from ${name}`, () =>
       laptop.withCluster((cluster) => finishTakeovers(cluster, name), { lostHost: name }),
     ),
@@ -170,10 +186,6 @@ export function lossPhases(laptop: Laptop, departure: Departure, token: string):
         { lostHost: name, keepsAbandoned: true },
       ),
     ),
-    phase(`Remove the vote and the tokens of ${name}`, async () => {
-      if ((await machine.ask('find-host', { host: name }, token))?.state === 'unknown') return
-      await machine.removeLostHost({ name, managementToken: token })
-    }),
   ].flat()
 }
 

@@ -11,10 +11,10 @@ import type { Server } from './host-machine.ts'
 import type { Laptop } from './laptop.ts'
 
 /** A host behind a jump host gets no address. */
-export const withLoginAddresses = (
+export const withLoginAddresses = <Host extends Server>(
   laptop: Laptop,
-  hosts: readonly Server[],
-): Promise<(Server & { loginAddresses: string[] })[]> =>
+  hosts: readonly Host[],
+): Promise<(Host & { loginAddresses: string[] })[]> =>
   Promise.all(
     hosts.map(async (host) => {
       const destination = await laptop.destinationOf(host.url)

@@ -13,27 +13,31 @@ import { hostNamed } from '../commands/hosts.ts'
 import { moveTo } from '../commands/move.ts'
 import { evacuateBackups } from './backup-evacuation.ts'
 import { awaitScheduledJobs, spreadCopies, unitsOf } from './connected-cluster.ts'
-import { namesOf, type Server } from './host-machine.ts'
+import { isWitness, namesOf, type Server } from './host-machine.ts'
 import type { Laptop } from './laptop.ts'
 
 /**
  * @param targets get the services that a drain does not move
  * @param others all hosts that stay
  */
-export const evacuationPhases = (laptop: Laptop, host: Server, targets: readonly Server[], others = targets): Phase[] =>
-  [
+export function evacuationPhases(laptop: Laptop, host: Server, targets: readonly Server[], others = targets): Phase[] {
+  if (isWitness(host)) return []
+  const successors = targets.filter((each) => !isWitness(each))
+  const receivers = others.filter((each) => !isWitness(each))
+  return [
     phase(`Drain ${host.name}, and move its services with their data and revisions`, () =>
       laptop.withCluster(async (cluster) => {
         await spreadNotifySettings(cluster)
-        await evacuate(cluster, host.name, targets)
+        await evacuate(cluster, host.name, successors)
         await awaitScheduledJobs(cluster, host.name, 600)
         await spreadCopies(cluster)
       }),
     ),
-    phase(`Copy the backups that ${host.name} has received to ${namesOf(others).replaceAll(',', ' or')}`, () =>
-      laptop.withCluster((cluster) => evacuateBackups(cluster, host, others)),
+    phase(`Copy the backups that ${host.name} has received to ${namesOf(receivers).replaceAll(',', ' or')}`, () =>
+      laptop.withCluster((cluster) => evacuateBackups(cluster, host, receivers)),
     ),
   ].flat()
+}
 
 async function evacuate(cluster: Resources, name: string, targets: readonly Server[]): Promise<void> {
   const host = hostNamed(cluster, name)

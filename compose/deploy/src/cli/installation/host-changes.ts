@@ -12,20 +12,30 @@ import { type Departure, examineDeparture, lossPhases } from './departure.ts'
 import { chooseEntrySettings, hasEntryOptions, hasLoadBalancer } from './entry-choice.ts'
 import { withLoginAddresses } from './entry-ports.ts'
 import { evacuationPhases } from './evacuation.ts'
-import { namesOf, type Server } from './host-machine.ts'
+import { isWitness, namesOf, type Server } from './host-machine.ts'
 import type { HostOptions } from './host-options.ts'
 import type { Laptop } from './laptop.ts'
 import { managementToken } from './operator-token.ts'
 import { reviewAndApply } from './plan-review.ts'
 import { disconnectionPhase, leavingPhases } from './removal.ts'
-import { examineNewHosts } from './servers.ts'
+import { examineListedHosts, examineNewHosts } from './servers.ts'
 import { Setup } from './setup-phases.ts'
-import { planSetup, runsTraefik, sizeNote } from './setup-plan.ts'
+import { planSetup, runsTraefik } from './setup-plan.ts'
+import { sizeNote } from './voting-roles.ts'
 
 const protectionTitle = 'Choose standbys and the receivers of backups, and wait until the standbys are ready'
 
+const labelAdvice = (name: string): string =>
+  ` In your Compose files, change any label or constraint that names ${name}.`
+
 /** @param leaving a member that still runs, and hands its role to the new host */
-async function planAddition(laptop: Laptop, options: HostOptions, listed: Server[], all: Server[], leaving?: Server) {
+async function planAddition(
+  laptop: Laptop,
+  options: HostOptions,
+  listed: (Server & { isToWitness: boolean })[],
+  all: Server[],
+  leaving?: Server,
+) {
   const stranger = listed.find(({ cluster }) => cluster && cluster !== all[0]?.cluster)
   if (stranger)
     fail(
@@ -48,6 +58,7 @@ async function planAddition(laptop: Laptop, options: HostOptions, listed: Server
     hasLoadBalancer: hasLoadBalancer(options, all),
   })
   const setup = new Setup(laptop, plan, options)
+  await setup.requireWitnessSupport()
   const joining: Phase[] = [
     ...setup.joining(),
     ...phase(`Connect this machine to ${namesOf(plan.hosts)}`, () => saveHostList(laptop, plan.hosts)),
@@ -64,7 +75,8 @@ async function planAddition(laptop: Laptop, options: HostOptions, listed: Server
 }
 
 export async function addHosts(laptop: Laptop, options: HostOptions): Promise<number> {
-  if (options.operands.length === 0) throw new UsageError('host add requires a host, such as root@203.0.113.10')
+  if (options.operands.length === 0 && options.values.witness === undefined)
+    throw new UsageError('host add requires a host, such as root@203.0.113.10')
   const [members, abandoned] = await laptop.withCluster(
     async (cluster) =>
       [await examineMembers(laptop, cluster, () => true), await markedHosts(cluster.registry, 'abandoned')] as const,
@@ -72,7 +84,7 @@ export async function addHosts(laptop: Laptop, options: HostOptions): Promise<nu
   const { setup, joining, seed, hosts } = await planAddition(
     laptop,
     options,
-    await examineNewHosts(laptop, options.operands),
+    await examineListedHosts(laptop, options),
     members,
   )
   for (const host of hosts) refuseAbandonedName(host, abandoned.has(host.name))
@@ -108,8 +120,12 @@ export async function removeHost(laptop: Laptop, options: HostOptions): Promise<
   const [
     first = fail(`${name} is the last host; to end the cluster, run ${server?.folder}/scripts/leave.sh on that host`),
   ] = remaining
+  if (remaining.every(isWitness))
+    fail(
+      `only the witness would remain, which cannot take the data of ${name}; remove ${first.name} first, or run "docker rollcall host replace ${name} USER@NEW"`,
+    )
   const token = departure.isLost ? await managementToken(laptop, first, options, 'removing a lost host') : ''
-  const notes = [...departure.notes, sizeNote(remaining)]
+  const notes = [...departure.notes, sizeNote(remaining.map((host) => ({ ...host, isWitness: isWitness(host) })))]
   if (departure.isOnlyProxy)
     notes.push(
       `Warning: only ${name} runs Traefik, so your sites are down until you run "docker rollcall init --https EMAIL" with the remaining hosts.`,
@@ -126,7 +142,7 @@ export async function removeHost(laptop: Laptop, options: HostOptions): Promise<
   ]
   if (!(await reviewAndApply(options, phases.flat(), notes))) return 0
   requireRestored(departure)
-  print(`Removed ${name}. In your Compose files, change any label or constraint that names ${name}.`)
+  print(`Removed ${name}.${departure.isWitness ? '' : labelAdvice(name)}`)
   return 0
 }
 
@@ -145,7 +161,7 @@ export async function replaceHost(laptop: Laptop, options: HostOptions): Promise
   const { setup, joining, seed, hosts, entryPoint } = await planAddition(
     laptop,
     options,
-    [successor],
+    [{ ...successor, isToWitness: departure.isWitness }],
     [...remaining, ...(server ? [server] : [])],
     server,
   )
@@ -184,7 +200,7 @@ export async function replaceHost(laptop: Laptop, options: HostOptions): Promise
         phase(
           `Let the new host use the name ${name}`,
           () => laptop.withCluster(({ registry }) => unmarkHost(registry, name, 'abandoned')),
-          isSameMachine && !added.cluster,
+          isSameMachine && !added.cluster && !departure.isWitness,
         ),
         joining,
       ]
@@ -201,7 +217,7 @@ export async function replaceHost(laptop: Laptop, options: HostOptions): Promise
           )
           departure.lacksServices = incomplete.length > 0
         }),
-      !server,
+      !server && !departure.isWitness,
     ),
     phase(protectionTitle, async () => {
       survives = await laptop.withCluster(restoreProtection)
@@ -212,7 +228,7 @@ export async function replaceHost(laptop: Laptop, options: HostOptions): Promise
   print(
     departure.isUnknown
       ? `${name} is not a member, so this run has removed no host. The cluster has ${namesOf(staying)}.`
-      : `Replaced ${name}.${isSameMachine ? '' : ` In your Compose files, change any label or constraint that names ${name}.`}`,
+      : `Replaced ${name}.${isSameMachine || departure.isWitness ? '' : labelAdvice(name)}`,
   )
   return survives ? 0 : 3
 }

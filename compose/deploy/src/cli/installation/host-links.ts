@@ -108,7 +108,7 @@ export class HostLinks {
       firewalls,
       members.length > 0
         ? `The members keep their public addresses, so ${namesOf(newHosts)} must have a public address on a network interface. For a host behind NAT, move the cluster into the tunnel; see docs/guides/nat.md.`
-        : 'A private address works only within its network. Attach the hosts to one private network, or connect them through a VPN (docs/guides/vpn.md). Otherwise, create the cluster with "scripts/join.sh --tunnel" (docs/guides/nat.md).',
+        : 'A private address works only within its network. Attach the hosts to one private network, or connect them through a VPN (docs/guides/vpn.md). Otherwise, add --tunnel (docs/guides/nat.md).',
     ]
   }
 

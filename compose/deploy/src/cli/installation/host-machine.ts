@@ -80,22 +80,23 @@ export type FirewallChange =
   | { action: 'open'; web: boolean; tunnel: boolean }
 
 export type JoinRequest =
-  /** A secured cluster with a private network. */
-  | { kind: 'create'; name: string; address: string }
+  /** A secured cluster with a private network. In the tunnel, `address` is the outer address. */
+  | { kind: 'create'; name: string; address: string; isInTunnel?: boolean; isWitness?: boolean }
   /** Repeats the installation of a member. */
   | { kind: 'complete'; isSecure: boolean }
-  | { kind: 'enter'; name: string; contact: Contact; joinToken: string; role: InheritedRole | undefined }
+  | { kind: 'enter'; name: string; contact: Contact; joinToken: string; role: NewRole }
 
 /** How a new host reaches the member that admits the host. */
 export type Contact =
   | { way: 'direct'; address: string; memberAddress: string; isSecure: boolean; hasNetwork: boolean }
   | { way: 'tunnel'; memberAddress: string; port: number }
 
-/** What a new host takes from the host that it replaces. */
-interface InheritedRole {
+/** join.sh decides what is undefined. */
+interface NewRole {
   /** The value of NETWORK_PROJECTS. */
-  projects: string
-  votes: boolean
+  projects?: string | undefined
+  votes?: boolean | undefined
+  isWitness?: boolean
 }
 
 /** What uses Traefik's ports. */
@@ -112,3 +113,6 @@ export interface ContainerState {
 }
 
 export const namesOf = (hosts: readonly { name: string }[]): string => hosts.map(({ name }) => name).join(', ')
+
+/** A host that has left a cluster may still have the setting. */
+export const isWitness = ({ cluster, settings }: HostFacts): boolean => cluster !== '' && settings.WITNESS === 'yes'

@@ -20,6 +20,8 @@ export function parseHostOptions(action: string, args: readonly string[]): HostO
     if (!word.startsWith('-')) options.operands.push(word)
     else if (placeholders.get(name) === '' && inline === undefined) options.flags.add(name)
     else if (!placeholders.get(name)) throw new UsageError(`${action} has no option "${word}"`)
+    else if (name === 'witness' && options.values.witness !== undefined)
+      throw new UsageError('--witness can be given only once, because a cluster needs only one witness')
     else {
       options.values[name] = inline ?? rest.shift()
       if (options.values[name]?.startsWith('--') ?? true) throw new UsageError(`the option --${name} requires a value`)

@@ -8,7 +8,7 @@ import type { Clock } from '../../engine/clock.ts'
 import type { Resources } from '../../resources/resources.ts'
 import { UsageError } from '../command-line.ts'
 import { failOver } from '../commands/failover.ts'
-import { hostNamed } from '../commands/hosts.ts'
+import { requireMember } from '../commands/hosts.ts'
 import {
   awaitNoObstacle,
   awaitScheduledJobs,
@@ -46,7 +46,7 @@ export async function rebootHosts(laptop: Laptop, options: HostOptions): Promise
     throw new UsageError(`--timeout: expected a number of seconds, received "${timeout}"`)
   const seconds = Number(timeout)
   const [hosts, units, overview] = await laptop.withCluster(async (cluster) => {
-    for (const name of operands) hostNamed(cluster, name)
+    for (const name of operands) requireMember(cluster, name)
     const deployment = await runningDeployment(cluster)
     if (deployment) fail(deployment)
     return [

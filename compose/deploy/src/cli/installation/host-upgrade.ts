@@ -7,7 +7,7 @@ import { inParallel } from 'rollcall-installer/lib/waiting'
 import { allImages } from 'rollcall-installer/remote/delivery'
 import { isSshTarget } from 'rollcall-installer/remote/machine'
 import { rememberKeyFiles } from '../access/key-files.ts'
-import { hostNamed } from '../commands/hosts.ts'
+import { requireMember } from '../commands/hosts.ts'
 import { protectProjects } from '../commands/protect.ts'
 import { examineMembers, quorumWarnings } from './connected-cluster.ts'
 import { namesOf } from './host-machine.ts'
@@ -30,7 +30,7 @@ export async function upgradeHosts(laptop: Laptop, options: HostOptions): Promis
           agent || fail('the host has no agent; use "docker rollcall init" or "docker rollcall host add"'),
       })
     : await laptop.withCluster((cluster) => {
-        for (const name of operands) hostNamed(cluster, name)
+        for (const name of operands) requireMember(cluster, name)
         return examineMembers(laptop, cluster, (name) => operands.length === 0 || operands.includes(name))
       })
   const present = await inParallel(hosts, async (host) => {

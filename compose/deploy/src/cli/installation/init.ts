@@ -15,18 +15,24 @@ import type { HostOptions } from './host-options.ts'
 import type { Laptop } from './laptop.ts'
 import { managementToken } from './operator-token.ts'
 import { reviewAndApply } from './plan-review.ts'
-import { examineNewHosts } from './servers.ts'
+import { examineListedHosts } from './servers.ts'
 import { Setup } from './setup-phases.ts'
 import { planSetup, runsTraefik } from './setup-plan.ts'
 
 export async function init(laptop: Laptop, options: HostOptions): Promise<number> {
   if (options.operands.length === 0) throw new UsageError('init requires at least one host, such as root@203.0.113.10')
-  const listed = await withLoginAddresses(laptop, await examineNewHosts(laptop, options.operands))
+  const wantsTunnel = options.flags.has('tunnel')
+  if (wantsTunnel && options.values.subnet)
+    throw new UsageError(
+      '--tunnel cannot be combined with --subnet, because the hosts use their addresses in the tunnel',
+    )
+  const listed = await withLoginAddresses(laptop, await examineListedHosts(laptop, options))
   const entry = await chooseEntrySettings(options, listed.find(runsTraefik))
   const plan = planSetup({
     listed,
     members: [],
     subnet: options.values.subnet,
+    wantsTunnel,
     entry,
     wantsTraefik: hasEntryOptions(options),
     hasLoadBalancer: hasLoadBalancer(options, listed),
@@ -48,6 +54,7 @@ export async function init(laptop: Laptop, options: HostOptions): Promise<number
       'The cluster has further hosts. To see which losses your sites survive, run "docker rollcall status".',
     ]
   }
+  await setup.requireWitnessSupport()
   if (seed.cluster) setup.token = await seed.machine.unshownToken()
   const showsSecrets = !seed.cluster || setup.token !== ''
   if (!showsSecrets && (setup.newHosts.length > 0 || options.values['token-file']))

@@ -2,6 +2,7 @@
 import { engineUrl } from '../access/settings.ts'
 import { UsageError } from '../command-line.ts'
 import type { Server, ServerAddress } from './host-machine.ts'
+import type { HostOptions } from './host-options.ts'
 import type { Laptop } from './laptop.ts'
 
 /** @param word `[NAME=][USER@]HOST[:PORT]` */
@@ -21,6 +22,15 @@ export const examineNewHosts = (laptop: Laptop, words: readonly string[]): Promi
     rootOption: 'the installation',
     check: ({ machine }) => machine.checkRequirements(),
   })
+
+/** The operands, and then the host of `--witness`. */
+export async function examineListedHosts(
+  laptop: Laptop,
+  { operands, values: { witness } }: HostOptions,
+): Promise<(Server & { isToWitness: boolean })[]> {
+  const hosts = await examineNewHosts(laptop, witness === undefined ? operands : [...operands, witness])
+  return hosts.map((host, index) => ({ ...host, isToWitness: index === operands.length }))
+}
 
 /** Updates the facts after a change. Keeps the name, which the user may have chosen. */
 export const refresh = async (host: Server): Promise<unknown> =>

@@ -51,6 +51,22 @@ export class Setup {
     return [...this.#plan.notes, ...(this.defersTraefik ? [deferral] : [])]
   }
 
+  /** An older leader would take a witness for an abandoned host. */
+  async requireWitnessSupport(): Promise<void> {
+    const { seed } = this.#plan
+    if (!seed.cluster || !this.newHosts.some(({ isWitness }) => isWitness)) return
+    const members =
+      (await seed.machine.ask('members', {})) ??
+      fail(`the agent on ${seed.name} does not respond; see "docker logs ${seed.agent}" there. No host was changed`)
+    const outdated = members.filter(
+      ({ status, isWitness }) => /^(alive|failed)$/.test(status) && isWitness === undefined,
+    )
+    if (outdated.length > 0)
+      fail(
+        `the release on ${namesOf(outdated)} does not know witnesses; run "docker rollcall host upgrade" first, and remove any lost host. No host was changed`,
+      )
+  }
+
   /** Call after the last phase. @returns lines for the user */
   async testEntryPorts(): Promise<string[]> {
     const { hosts, entryPoint } = this.#plan
@@ -88,18 +104,21 @@ export class Setup {
   }
 
   joining(): Phase[] {
-    const { hosts, seed, others, isSecure } = this.#plan
+    const { hosts, seed, others, isSecure, isInTunnel } = this.#plan
     const members = hosts.filter(({ cluster }) => cluster)
     const joiners = this.newHosts.filter((host) => host !== seed)
     const describe = (some: PlannedHost[], showsAddresses = !this.#links.testsPorts): string => {
       const proxies = namesOf(some.filter((host) => this.#startsTraefik(host)))
-      return `${showsAddresses ? this.#links.describe(some) : namesOf(some)}${proxies && `, with Traefik on ${proxies}`}`
+      const witnesses = namesOf(some.filter(({ isWitness }) => isWitness))
+      const role = witnesses && (some.length > 1 ? `, with ${witnesses} as a witness` : ' as a witness')
+      return `${showsAddresses ? this.#links.describe(some) : namesOf(some)}${role}${proxies && `, with Traefik on ${proxies}`}`
     }
     return [
       phase(
-        `Create a secured cluster with a private network on ${describe([seed])}`,
+        `Create a secured cluster ${isInTunnel ? 'inside the tunnel' : 'with a private network'} on ${describe([seed])}`,
         async () => {
-          await this.#join(seed, { kind: 'create', name: seed.name, address: this.#links.addressOf(seed) })
+          const { name, isWitness } = seed
+          await this.#join(seed, { kind: 'create', name, address: this.#links.addressOf(seed), isInTunnel, isWitness })
           await refresh(seed)
           this.token =
             (await seed.machine.unshownToken()) ||
@@ -175,6 +194,11 @@ export class Setup {
 
   async #join(host: PlannedHost, request: JoinRequest): Promise<void> {
     if (host.isEntry) await this.#addEntrySettings(host)
+    const isNewWitness = host.isWitness && request.kind !== 'complete'
+    if (isNewWitness && !(await host.machine.readFile(`${host.folder}/compose/compose.yml`)).includes('WITNESS'))
+      fail(
+        `the release for ${host.name} does not know witnesses; omit --archive, or use the archive of a newer release`,
+      )
     await host.machine.join(request, this.#startsTraefik(host) ? this.#plan.entry : undefined)
   }
 
@@ -183,13 +207,11 @@ export class Setup {
     const { machine } = seed
     const joinToken = isSecure ? await machine.createJoinToken({ managementToken: this.token, uses: hosts.length }) : ''
     if (isInTunnel) await machine.setAdmissionPort('open')
-    const role = predecessor && {
-      projects: predecessor.settings.NETWORK_PROJECTS ?? '',
-      votes: predecessor.settings.READ_REPLICA !== 'yes',
-    }
-    await inParallel(hosts, (host) =>
-      this.#join(host, { kind: 'enter', name: host.name, contact: this.#contactFor(host), joinToken, role }),
-    )
+    const projects = predecessor && (predecessor.settings.NETWORK_PROJECTS ?? '')
+    await inParallel(hosts, (host) => {
+      const role = { projects, votes: host.votes, isWitness: host.isWitness }
+      return this.#join(host, { kind: 'enter', name: host.name, contact: this.#contactFor(host), joinToken, role })
+    })
     if (isInTunnel) await machine.setAdmissionPort('closed')
   }
 

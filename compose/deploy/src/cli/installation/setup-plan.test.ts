@@ -8,8 +8,9 @@ import { chooseEntrySettings } from './entry-choice.ts'
 import type { Server } from './host-machine.ts'
 import { parseHostOptions } from './host-options.ts'
 import { parseServerAddress } from './servers.ts'
-import { planSetup, type SetupRequest, sizeNote } from './setup-plan.ts'
+import { planSetup, type SetupRequest } from './setup-plan.ts'
 import { needlessLayerFiles } from './ssh/image-copies.ts'
+import { sizeNote } from './voting-roles.ts'
 
 const bare = (number: number, changes: Partial<Server> = {}) =>
   ({
@@ -122,7 +123,8 @@ describe('the plan of an installation', () => {
   })
 
   it('does not count non-voting servers towards survival', () => {
-    assertMentions(sizeNote([member(1), member(2), member(3, { READ_REPLICA: 'yes' })]), '2 of 3', 'stops writes')
+    const hosts = [member(1), member(2), member(3, { READ_REPLICA: 'yes' })]
+    assertMentions(sizeNote(hosts.map((host) => ({ ...host, isWitness: false }))), '2 of 3', 'stops writes')
   })
 
   it('continues the cluster of an interrupted run, in whatever order the hosts are listed', async () => {
@@ -255,5 +257,52 @@ describe('the options of init', () => {
       assert.throws(() => parseServerAddress(word), /expected a host/)
     assert.throws(() => parseHostOptions('reboot', ['--purge']), /--purge/)
     assert.throws(() => parseHostOptions('init', ['--https', '--yes']), /requires a value/)
+  })
+})
+
+describe('the plan of a cluster inside the tunnel', () => {
+  const at = (number: number, address: string, changes = {}) =>
+    bare(number, { sshAddress: address, addresses: [{ address, prefixLength: 24, device: 'eth0' }], ...changes })
+  const home = [at(1, '192.168.1.10'), at(2, '192.168.1.11')]
+  const inTunnel = (listed: Server[], words = '') => plan(listed, words, { wantsTunnel: true })
+  const votesIn = ({ hosts }: Awaited<ReturnType<typeof plan>>) => hosts.map(({ votes }) => votes)
+
+  it('begins on the rented witness, and gives the servers at home their votes and Traefik', async () => {
+    const result = await inTunnel([...home, at(3, '203.0.113.3', { isToWitness: true })], '--floating-ip 192.168.1.50')
+    assert.equal(result.seed.name, 'host3')
+    assert.deepEqual(votesIn(result), [true, true, true])
+    assert.deepEqual(
+      result.entryPoint.hosts.map(({ name }) => name),
+      ['host1', 'host2'],
+    )
+    matchSnapshot(result.notes)
+  })
+
+  it("uses the login's address behind a provider's NAT, but not the address of a router with several hosts", async () => {
+    const forwarded = home.map((host) => ({ ...host, loginAddresses: ['198.51.100.1'] }))
+    const cloud = at(3, '10.0.5.10', { loginAddresses: ['203.0.113.30'] })
+    assert.equal((await inTunnel([...forwarded, cloud])).seed.address, '203.0.113.30')
+    assert.equal((await inTunnel(forwarded)).seed.address, '192.168.1.10')
+  })
+
+  it('asks for three votes, and never for two', async () => {
+    const vps = at(3, '203.0.113.3')
+    assert.deepEqual(votesIn(await inTunnel([...home, at(4, '192.168.1.12'), vps])), [true, true, undefined, true])
+    assert.deepEqual(votesIn(await inTunnel([home[0]!, vps])), [undefined, undefined])
+  })
+
+  it('gives a vote to the successor of a lost server at home', async () => {
+    const tunnel = { NETWORK_TUNNEL: 'yes' }
+    const members = [member(1, tunnel), member(3, { ...tunnel, NETWORK_ENDPOINT: '203.0.113.3:51820', WITNESS: 'yes' })]
+    assert.deepEqual(votesIn(await plan([home[1]!], '', { members })), [true])
+  })
+
+  it('refuses an existing cluster, a host without IPv4, and a witness for a server without a vote', async () => {
+    const members = [member(1), member(2, { READ_REPLICA: 'yes' })]
+    matchSnapshot([
+      await refusal(inTunnel([member(1)])),
+      await refusal(inTunnel([at(1, '2001:db8::1')])),
+      await refusal(plan([at(3, '10.0.0.3', { isToWitness: true })], '', { members })),
+    ])
   })
 })

@@ -9,16 +9,20 @@ import {
 } from 'rollcall-installer/lib/admission'
 import { type EntrySettings, entryHostsMax, movesAddress, variableOf } from 'rollcall-installer/lib/entry-settings'
 import { featuresOf } from 'rollcall-installer/lib/env-file'
+import { fail } from 'rollcall-installer/lib/errors'
 import { failForObstacles, type HostFacts } from 'rollcall-installer/remote/facts'
 import { type EntryPoint, recordTarget, visitorAddress } from '../sites/entry-addresses.ts'
-import { type AddressChoice, addressChoices } from './address-choices.ts'
-import type { Site } from './host-machine.ts'
+import { type AddressChoice, addressChoices, publicEndpoint } from './address-choices.ts'
+import { isWitness, type Site } from './host-machine.ts'
+import { neededVoters, sizeNote, witnessNotes, witnessObstacle } from './voting-roles.ts'
 
 type Candidate = HostFacts & {
   chosenName: string
   machine: { label: string }
   /** The addresses at which the user's machine reaches the host. */
   loginAddresses?: string[]
+  /** The user has named the host as a witness, or as the successor of a witness. */
+  isToWitness?: boolean
 }
 
 export interface SetupRequest<Host> {
@@ -29,6 +33,8 @@ export interface SetupRequest<Host> {
   /** The name of a member that will leave afterwards. */
   leaving?: string | undefined
   subnet?: string | undefined
+  /** A new cluster is to run inside the tunnel. */
+  wantsTunnel?: boolean
   entry: EntrySettings
   /** Whether a listed host is to run Traefik even if no address moves between hosts. */
   wantsTraefik: boolean
@@ -41,6 +47,9 @@ interface Role {
   installs: 'docker' | 'compose' | undefined
   joinsGroup: boolean
   isEntry: boolean
+  isWitness: boolean
+  /** As in `VotingHost`. */
+  votes?: boolean | undefined
   site: Site
 }
 
@@ -66,6 +75,8 @@ export interface SetupPlan<Host> {
 
 export const runsTraefik = ({ settings, cluster }: HostFacts): boolean => settings.TRAEFIK === 'yes' && cluster !== ''
 
+const willWitness = (host: Candidate): boolean => (host.cluster ? isWitness(host) : host.isToWitness === true)
+
 /** Fails with the obstacles of all hosts. */
 export function planSetup<Host extends Candidate>(request: SetupRequest<Host>): SetupPlan<Host> {
   const { listed, members, entry } = request
@@ -78,36 +89,37 @@ export function planSetup<Host extends Candidate>(request: SetupRequest<Host>): 
     installs: host.hasDocker ? (host.hasCompose ? undefined : 'compose') : 'docker',
     joinsGroup: host.user !== 'root' && !host.isInDockerGroup,
     isEntry: entryHosts.includes(host),
+    isWitness: willWitness(host),
     site: holdersOf(host, 'tcp', entryHosts.includes(host) ? [80, ...(entry.email ? [443] : [])] : []),
   }))
-  const isBehindNat = ({ settings }: Host): boolean => settings.NETWORK_TUNNEL === 'yes' && !settings.NETWORK_ENDPOINT
-  // After an interruption, the first host has an agent that may not have started.
-  const rank = (host: Host & Role): string =>
-    [
-      !host.cluster,
-      isBehindNat(host),
-      host.name === request.leaving,
-      !host.agent,
-      Boolean(host.agent && host.settings.JOIN_IP),
-    ]
-      .map(Number)
-      .join('')
-  const seed = all.reduce((best, host) => (rank(host) < rank(best) ? host : best))
+  const seed = chooseSeed(all, request)
+  const isInTunnel = seed.settings.NETWORK_TUNNEL === 'yes' || (!seed.cluster && request.wantsTunnel === true)
+  if (isInTunnel && !seed.cluster) seed.address = publicEndpoint(seed, all) ?? seed.address
+  const remaining = all.filter(({ name, cluster }) => name !== request.leaving || !cluster)
+  const predecessor = members.find(({ name }) => name === request.leaving)
+  assignVotes(remaining, { seed, predecessor, needsQuorum: isInTunnel && request.wantsTunnel === true })
   const others = all.slice(0, members.length)
   const hosts = all.slice(members.length)
   failForObstacles(
     all.flatMap((host, index) => {
       const obstacle =
         clusterObstacle(host, seed, all.slice(0, index)) ??
+        roleObstacle(host, remaining) ??
+        (host === seed ? tunnelObstacle(seed, request) : undefined) ??
         (host.cluster ? undefined : systemObstacle(host, request.subnet))
       return obstacle ? `${host.machine.label}: ${obstacle}` : []
     }),
   )
   const { isSecure = true, hasNetwork = true } = seed.cluster ? featuresOf(seed.settings.COMPOSE_FILE) : {}
-  const remaining = all.filter(({ name }) => name !== request.leaving)
+  if (request.wantsTraefik && listed.every(willWitness))
+    fail('a witness runs no Traefik; to set up Traefik, pass its options to "docker rollcall init" with the servers')
   const entryPoint = entryPointOf(remaining, entry)
-  const notes = [sizeNote(remaining), ...entryNotes(entryPoint, remaining.length)]
-  const predecessor = members.find(({ name }) => name === request.leaving)
+  const notes = [
+    sizeNote(remaining),
+    ...witnessNotes(remaining),
+    ...(isInTunnel && !seed.cluster ? [tunnelNote(seed)] : []),
+    ...entryNotes(entryPoint, remaining.filter((host) => !host.isWitness).length),
+  ]
   return {
     hosts,
     others,
@@ -119,10 +131,67 @@ export function planSetup<Host extends Candidate>(request: SetupRequest<Host>): 
     hasLoadBalancer: request.hasLoadBalancer ?? false,
     isSecure,
     hasNetwork,
-    isInTunnel: seed.settings.NETWORK_TUNNEL === 'yes',
+    isInTunnel,
     notes,
   }
 }
+
+function chooseSeed<Host extends Candidate>(
+  all: readonly Host[],
+  { leaving, wantsTunnel }: SetupRequest<Candidate>,
+): Host {
+  const isBehindNat = ({ settings }: Host): boolean => settings.NETWORK_TUNNEL === 'yes' && !settings.NETWORK_ENDPOINT
+  const hasOwnEndpoint = (host: Host): boolean => publicEndpoint({ ...host, loginAddresses: [] }, all) !== undefined
+  // After an interruption, the first host has an agent that may not have started.
+  const rank = (host: Host): string =>
+    [
+      !host.cluster,
+      isBehindNat(host),
+      host.name === leaving,
+      !host.agent,
+      Boolean(host.agent && host.settings.JOIN_IP),
+      wantsTunnel === true && !hasOwnEndpoint(host),
+      wantsTunnel === true && !publicEndpoint(host, all),
+    ]
+      .map(Number)
+      .join('')
+  return all.reduce((best, host) => (rank(host) < rank(best) ? host : best))
+}
+
+/** A new host takes the vote of its predecessor. @param needsQuorum hosts behind NAT are to vote, also without a witness */
+function assignVotes(
+  hosts: readonly (Candidate & Role)[],
+  {
+    seed,
+    predecessor,
+    needsQuorum,
+  }: { seed: Candidate & Role; predecessor: Candidate | undefined; needsQuorum: boolean },
+): void {
+  const isCertain = (host: Candidate & Role): boolean => host === seed || host.isWitness
+  const ordered = hosts.toSorted((one, other) => Number(isCertain(other)) - Number(isCertain(one)))
+  const needed = needsQuorum || hosts.some((host) => host.isWitness) ? neededVoters(ordered) : []
+  for (const host of hosts.filter(({ cluster }) => !cluster)) {
+    if (host.isWitness) host.votes = true
+    else if (predecessor) host.votes = predecessor.settings.READ_REPLICA !== 'yes'
+    else if (needed.includes(host)) host.votes = true
+  }
+}
+
+function roleObstacle(host: Candidate & Role, remaining: readonly (Candidate & Role)[]): string | undefined {
+  if (!host.cluster) return host.isWitness ? witnessObstacle(host, remaining) : undefined
+  if (!host.isToWitness || host.isWitness) return undefined
+  return `the host is a member, and may have containers or data; to make it a witness, run "docker rollcall host remove ${host.name}" first`
+}
+
+function tunnelObstacle(seed: Candidate & Role, { wantsTunnel }: SetupRequest<Candidate>): string | undefined {
+  if (!wantsTunnel || seed.settings.NETWORK_TUNNEL === 'yes') return undefined
+  if (seed.cluster)
+    return 'the host belongs to a cluster outside the tunnel; omit --tunnel, or move the cluster into the tunnel as in docs/guides/nat.md'
+  return isIPv4(seed.address) ? undefined : 'the tunnel requires IPv4, but the host has no such address; omit --tunnel'
+}
+
+const tunnelNote = ({ name, address, settings }: Candidate & Role): string =>
+  `The other hosts connect to ${name} at ${address}. In any firewall of your provider, allow UDP port ${settings.NETWORK_PORT || 51820} there, and TCP port 8510 while hosts join.`
 
 function chooseEntryHosts<Host extends Candidate>({
   listed,
@@ -137,7 +206,9 @@ function chooseEntryHosts<Host extends Candidate>({
   const missing = hasLoadBalancer || movesAddress(entry) ? entryHostsMax - staying : 0
   const count = Math.max(Number(wantsTraefik), missing) - present.length
   // Without options, a member keeps its own settings.
-  const added = listed.filter((host) => !runsTraefik(host) && (wantsTraefik || !host.cluster || members.length > 0))
+  const added = listed.filter(
+    (host) => !runsTraefik(host) && !willWitness(host) && (wantsTraefik || !host.cluster || members.length > 0),
+  )
   return [...(wantsTraefik ? present : []), ...added.slice(0, Math.max(0, count))]
 }
 
@@ -211,16 +282,6 @@ function systemObstacle(host: Candidate & Role, subnet: string | undefined): str
       return `${holder} is using port ${port}/${protocol}, which Rollcall needs; stop it, or ${key ? `set ${key} to a free port in ${host.folder}/compose/.env` : 'move it to another port'}`
   }
   return undefined
-}
-
-export function sizeNote(hosts: readonly HostFacts[]): string {
-  const voters = hosts.filter(({ settings }) => settings.READ_REPLICA !== 'yes').length
-  if (voters < Math.min(3, hosts.length))
-    return `Voters: ${voters} of ${hosts.length} hosts. The loss of a voter stops writes, and nothing fails over.`
-  if (voters >= 3) return `With ${hosts.length} hosts, the cluster keeps working after the loss of any host.`
-  if (voters === 2)
-    return 'With two hosts, each can keep the backups of the other, but nothing fails over. After the loss of either, run "docker rollcall host remove --recover HOST".'
-  return 'With one host, the loss of that host stops everything. Send backups elsewhere with "docker rollcall backup target", or add hosts with "docker rollcall host add".'
 }
 
 function entryPointOf(hosts: (Candidate & Role)[], entry: EntrySettings): EntryPoint {

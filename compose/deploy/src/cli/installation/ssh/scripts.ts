@@ -33,11 +33,19 @@ export async function runScript(
 /** With `-`, the script reads the join token from its input. */
 export function joinArguments(request: JoinRequest): Command {
   if (request.kind === 'create')
-    return command`--secure --network --name ${request.name} --public-ip ${request.address}`
+    return command`${request.isInTunnel ? ['--tunnel'] : ['--secure', '--network']} --name ${request.name} --public-ip ${request.address}`
   if (request.kind === 'complete') return command`${when(request.isSecure, '--secure')}`
   const { name, role, contact } = request
-  const inherited = role ? ['--projects', role.projects, role.votes ? '--vote' : '--no-vote'] : []
-  return command`--name ${name} ${inherited} ${contactArguments(contact)}`
+  const projects = role.projects === undefined ? [] : ['--projects', role.projects]
+  const vote = role.votes === undefined ? [] : [role.votes ? '--vote' : '--no-vote']
+  return command`--name ${name} ${projects} ${vote} ${contactArguments(contact)}`
+}
+
+/** A member keeps its role. Older scripts ignore the variable. */
+export function roleVariables(request: JoinRequest): string[] {
+  if (request.kind === 'complete') return []
+  const { isWitness } = request.kind === 'create' ? request : request.role
+  return [`JOIN_WITNESS=${isWitness ? 'yes' : 'no'}`]
 }
 
 function contactArguments(contact: Contact): Command {

@@ -26,7 +26,7 @@ import type { BackupDisk } from '../backup-disk.ts'
 import type { ContainerState, FirewallChange, HostMachine, JoinRequest, Site } from '../host-machine.ts'
 import { imageLabel } from './host-release.ts'
 import { pullIfMissing } from './image-copies.ts'
-import { joinArguments, runScript } from './scripts.ts'
+import { joinArguments, roleVariables, runScript } from './scripts.ts'
 import { ShellBackupDisk } from './shell-backup-disk.ts'
 
 const prepareCommand = (...args: string[]): Command => command`bash --norc -c ${hostTexts.prepare} prepare-host ${args}`
@@ -115,7 +115,7 @@ export class SshMachine implements HostMachine {
     const sent = entry && (await sendEntrySettings(this.#host, entry))
     const name = request.kind === 'complete' ? this.#host.name : request.name
     await runScript({ ...this.#host, name }, 'join', command`--yes ${joinArguments(request)} ${sent?.options ?? []}`, {
-      launcher: command`env ${sent?.variables ?? []}`,
+      launcher: command`env ${roleVariables(request)} ${sent?.variables ?? []}`,
       input: request.kind === 'enter' ? `${request.joinToken}\n` : '',
     })
   }
