@@ -4,34 +4,16 @@
  *
  *   node scripts/bench/small-host.ts      as root
  */
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { setTimeout as pause } from 'node:timers/promises'
 import { assertReport, until } from '../../test/docker/hosts.ts'
+import { MemoryLimit } from '../../test/docker/memory-limit.ts'
 import { PrivateHosts } from '../../test/docker/private-hosts.ts'
 
 const network = new PrivateHosts('small')
 const { hosts } = network
 const onHost = (words: string): string => hosts.type('host1', words)
 
-const isUnified = existsSync('/sys/fs/cgroup/cgroup.controllers')
-/** scripts/hosts.sh has the containers of host1 below this cgroup, and removes it with the host. */
-const cgroup = (controller: string): string => `/sys/fs/cgroup/${isUnified ? '' : controller}/${hosts.set}-host1`
-const cgroupFile = (name: string): string => `${cgroup(name.replace(/\..*/, ''))}/${name}`
-const memory = 512 * 2 ** 20
-
-function confine(): void {
-  const limits = isUnified
-    ? { 'memory.max': memory, 'memory.swap.max': 0, 'cpu.max': '100000 100000' }
-    : { 'memory.limit_in_bytes': memory, 'memory.swappiness': 0, 'cpu.cfs_quota_us': 100_000 }
-  for (const controller of ['memory', 'cpu']) mkdirSync(`${cgroup(controller)}/engine`, { recursive: true })
-  for (const [name, value] of Object.entries(limits)) writeFileSync(cgroupFile(name), `${value}`)
-  // Memory counts where it was used first. So the host's init starts the engine anew, and the files of images leave the page cache.
-  onHost(`echo 1 | tee {${cgroup('memory')},${cgroup('cpu')}}/engine/cgroup.procs`)
-  hosts.hosts('restart', 'host1')
-  onHost(
-    `find "$(docker info --format '{{.DockerRootDir}}')" -type f -size +200k -exec dd if={} iflag=nocache count=0 status=none ';'`,
-  )
-}
+const limit = new MemoryLimit(hosts, 'host1')
 
 /** Processor time in ms with that of ended children, and memory in MB, by container or by program of the engine. */
 function usage(): Map<string, number[]> {
@@ -62,7 +44,7 @@ function usage(): Map<string, number[]> {
 
 try {
   network.up()
-  confine()
+  limit.apply(512)
   await network.join()
   await network.type('host2', network.script('host2', 'join.sh --with app'))
   await network.type('host1', network.script('host1', 'join.sh --with app --with client'))
@@ -79,14 +61,9 @@ try {
     return [name, { 'ms a minute': time - (before.get(name)?.[0] ?? 0), ...figures }]
   })
   console.table(Object.fromEntries(rows))
-  const peak = readFileSync(cgroupFile(isUnified ? 'memory.peak' : 'memory.max_usage_in_bytes'), 'utf8')
-  // Version 1 counts a kill only in the cgroup of its victim.
-  const counts = isUnified ? cgroupFile('memory.events') : `${cgroup('memory')}/{,*/}memory.oom_control`
-  const kills = onHost(`awk '$1 == "oom_kill" { sum += $2 } END { print sum }' ${counts}`)
-  console.log(
-    `containerd-shim includes the health checks. Peak with the page cache: ${Math.round(Number(peak) / 2 ** 20)} MB; OOM kills: ${kills}`,
-  )
-  if (kills !== '0') process.exitCode = 1
+  const { peak, kills } = limit
+  console.log(`containerd-shim includes the health checks. Peak with the page cache: ${peak} MB; OOM kills: ${kills}`)
+  if (kills !== 0) process.exitCode = 1
 } finally {
   network.down()
 }

@@ -4,28 +4,31 @@ import { openSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { type Hosts, until } from './hosts.ts'
 
-/** `Pebble.start` adds this address. */
-const address = '10.0.77.1'
 const port = 9980
 
-const program = `http.createServer(async (request, response) => {
+const program = (address: string) => `http.createServer(async (request, response) => {
   console.log(request.url, String(await request.toArray()))
   response.end()
 }).listen(${port}, '${address}', () => console.log('ready'))`
 
 export class AlertReceiver {
-  readonly url: string = `http://${address}:${port}/alerts`
-  readonly heartbeatUrl: string = `http://${address}:${port}/heartbeat`
+  readonly url: string
+  readonly heartbeatUrl: string
+  readonly #address: string
   readonly #hosts: Hosts
   readonly #log: string
 
-  constructor(hosts: Hosts) {
+  /** @param address of the switch. `Pebble.start` adds the default address */
+  constructor(hosts: Hosts, address = '10.0.77.1') {
+    this.url = `http://${address}:${port}/alerts`
+    this.heartbeatUrl = `http://${address}:${port}/heartbeat`
+    this.#address = address
     this.#hosts = hosts
     this.#log = join(dirname(hosts.disk('host1')), 'alerts.log')
   }
 
   async start(): Promise<void> {
-    const command = ['netns', 'exec', `${this.#hosts.set}-switch`, process.execPath, '-e', program]
+    const command = ['netns', 'exec', `${this.#hosts.set}-switch`, process.execPath, '-e', program(this.#address)]
     spawn('ip', command, { stdio: ['ignore', openSync(this.#log, 'w'), 'ignore'] }).unref()
     await until('the receiver of alerts listens', () => readFileSync(this.#log, 'utf8').includes('ready'))
   }

@@ -8,29 +8,48 @@ import { dirname, join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { installCliPlugins } from './cli-plugins.ts'
 import { EntryCluster, floatingAddress, mountOwnOpt } from './host-loss/entry-cluster.ts'
-import { addresses, type CommandResult, type HostName, names, root } from './hosts.ts'
+import { addresses, type CommandResult, type HostName, root } from './hosts.ts'
 import { startSshServer, writeSshFiles } from './ssh-servers.ts'
 import { buildEntryBase, importTraefik } from './traefik.ts'
 
-const laptopAddress = '10.0.77.40'
+/** Which hosts of scripts/hosts.sh take part, and where the laptop is. */
+export interface Layout {
+  addresses: Readonly<Record<string, string>>
+  laptopAddress: string
+  /** The namespace whose bridge has the laptop's cable. */
+  laptopSwitch: string
+  /** For a laptop behind a router. */
+  router?: { address: string; publicAddress: string }
+}
+
+export const oneNetwork: Layout = { addresses, laptopAddress: '10.0.77.40', laptopSwitch: 'switch' }
 
 export class LaptopCluster extends EntryCluster {
   readonly folder = join(dirname(this.hosts.disk('host1')), 'laptop')
   /** The quickstart's `init`. */
   readonly httpsInit: string =
     `${this.pebble.variables} docker-rollcall init --yes --https you@example.com --floating-ip ${floatingAddress} root@host1 root@host2 root@host3`
-  readonly #namespace = `${this.hosts.set}-laptop`
+  readonly laptopNamespace: string = `${this.hosts.set}-desk`
+  /** Set before `setUp`. */
+  layout: Layout = oneNetwork
+
+  get #names(): HostName[] {
+    return Object.keys(this.layout.addresses) as HostName[]
+  }
 
   /** @returns false if an earlier run has kept the hosts */
   setUp(): boolean {
     const { hosts, folder } = this
+    const { laptopAddress, laptopSwitch, router } = this.layout
     const isKept = existsSync(`${folder}/bin/docker`)
     hosts.up()
+    if (router) for (const host of this.#names) hosts.hosts('start', host)
     hosts.must([process.execPath, 'scripts/packages/npm-package.ts', folder])
     if (existsSync(`${folder}/token`)) this.network.managementToken = readFileSync(`${folder}/token`, 'utf8')
     if (isKept) return false
-    writeSshFiles(hosts, folder, addresses)
-    writeFileSync(`${folder}/user.pub`, `from="${laptopAddress}" ${readFileSync(`${folder}/user.pub`)}`)
+    writeSshFiles(hosts, folder, this.layout.addresses)
+    const sources = [laptopAddress, router?.publicAddress ?? []].flat()
+    writeFileSync(`${folder}/user.pub`, `from="${sources}" ${readFileSync(`${folder}/user.pub`)}`)
     mkdirSync(`${folder}/host-bin`)
     writeFileSync(`${folder}/host-bin/systemctl`, '#!/bin/sh\n[ "$1" = reboot ] && touch /run/reboot\n', {
       mode: 0o755,
@@ -41,10 +60,11 @@ export class LaptopCluster extends EntryCluster {
     buildEntryBase(hosts, 'node:24-bookworm-slim')
     importTraefik(hosts, ['host1'])
     hosts.type('host1', `docker save -o ${folder}/base.tar node:24-bookworm-slim traefik:v3`)
-    for (const host of names) this.#provision(host)
+    for (const host of this.#names) this.#provision(host)
     const cable = `ip netns add "$0"; ip -n "$1" link add laptop type veth peer name cable netns "$0"; ip -n "$1" link set laptop master br0 up
       ip -n "$0" address add ${laptopAddress}/24 dev cable; ip -n "$0" link set cable up; ip -n "$0" link set lo up`
-    hosts.must(['sh', '-ec', cable, this.#namespace, `${hosts.set}-switch`])
+    hosts.must(['sh', '-ec', cable, this.laptopNamespace, `${hosts.set}-${laptopSwitch}`])
+    if (router) hosts.must(['ip', '-n', this.laptopNamespace, 'route', 'add', 'default', 'via', router.address])
     installCliPlugins(`${folder}/.docker`)
     symlinkSync(hosts.type('host1', 'command -v docker'), `${folder}/bin/docker`)
     return true
@@ -70,7 +90,7 @@ export class LaptopCluster extends EntryCluster {
   override stop(): void {
     if (process.env.KEEP) return
     this.endConnections('')
-    this.hosts.script(['ip', 'netns', 'delete', this.#namespace])
+    this.hosts.script(['ip', 'netns', 'delete', this.laptopNamespace])
     super.stop()
   }
 
@@ -82,7 +102,7 @@ export class LaptopCluster extends EntryCluster {
     return [
       'nsenter',
       [
-        `--net=/run/netns/${this.#namespace}`,
+        `--net=/run/netns/${this.laptopNamespace}`,
         'unshare',
         '--mount',
         'env',
@@ -130,7 +150,7 @@ export class LaptopCluster extends EntryCluster {
     let outcome: CommandResult | undefined
     while (!outcome) {
       outcome = await Promise.race([result, setTimeout(300, undefined)])
-      for (const host of names) if (existsSync(`${this.hosts.disk(host)}/run/reboot`)) this.#reboot(host, boots)
+      for (const host of this.#names) if (existsSync(`${this.hosts.disk(host)}/run/reboot`)) this.#reboot(host, boots)
     }
     assert.equal(outcome.code, status, `$ ${words}\n${outcome.output}`)
     this.network.managementToken =
@@ -143,7 +163,7 @@ export class LaptopCluster extends EntryCluster {
   endConnections(program = '/usr/bin/ssh'): void {
     const script =
       'for id in $(ip netns pids "$0"); do if [ -z "$1" ] || [ "/proc/$id/exe" -ef "$1" ]; then kill -KILL "$id"; fi; done'
-    this.hosts.script(['sh', '-c', script, this.#namespace, program])
+    this.hosts.script(['sh', '-c', script, this.laptopNamespace, program])
   }
 
   /** Lets this process log in to the hosts as the laptop does. @returns a function that undoes the change */
@@ -151,7 +171,7 @@ export class LaptopCluster extends EntryCluster {
     const { PATH } = process.env
     const folder = `${this.folder}/lent`
     mkdirSync(folder, { recursive: true })
-    const script = `#!/bin/sh\nexec nsenter --net=/run/netns/${this.#namespace} ${this.folder}/bin/ssh "$@"\n`
+    const script = `#!/bin/sh\nexec nsenter --net=/run/netns/${this.laptopNamespace} ${this.folder}/bin/ssh "$@"\n`
     writeFileSync(`${folder}/ssh`, script, { mode: 0o755 })
     process.env.PATH = `${folder}:${PATH}`
     return () => {
@@ -160,7 +180,7 @@ export class LaptopCluster extends EntryCluster {
   }
 
   setCable(state: 'up' | 'down'): void {
-    this.hosts.must(['ip', '-n', this.#namespace, 'link', 'set', 'cable', state])
+    this.hosts.must(['ip', '-n', this.laptopNamespace, 'link', 'set', 'cable', state])
   }
 
   #provision(host: HostName): void {

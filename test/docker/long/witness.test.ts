@@ -1,0 +1,47 @@
+/** Two servers and a witness in one network. */
+import assert from 'node:assert/strict'
+import { mkdirSync } from 'node:fs'
+import { Project } from '../deploy/project.ts'
+import { program } from '../deploy/proxied-site.ts'
+import { floatingAddress } from '../host-loss/entry-cluster.ts'
+import { root, until } from '../hosts.ts'
+import { LaptopCluster } from '../laptop-cluster.ts'
+import { witnessTests } from '../witness/witness-tests.ts'
+
+describe('two servers and a witness', () => {
+  const cluster = new LaptopCluster('witness')
+  const { book, registry, untilProtected, assertWitnessIsEmpty } = witnessTests(cluster, {
+    servers: ['host1', 'host2'],
+    witness: 'host3',
+    floatingAddress,
+    switchAddress: '10.0.77.1',
+    initOptions: '',
+  })
+
+  for (const commit of ['f86eb943', '1091602b', '5bdd0f43'])
+    it(`gets nothing on the witness from the plugin of ${commit}`, async () => {
+      const folder = `${cluster.folder}/plugin-${commit}`
+      mkdirSync(folder, { recursive: true })
+      cluster.hosts.must(['tar', '-xzf', `${root}/test/released/${commit}/images.tar.gz`, '-C', folder, 'dist'])
+      const project = new Project(cluster, `old-${commit}`)
+      const worker = { ...program('setInterval(() => {}, 1000)'), deploy: { replicas: 3 } }
+      project.write('compose.yml', { services: { worker } })
+      const plugin = `cd ${project.directory} && node ${folder}/dist/docker-rollcall.mjs`
+      await cluster.operate(`${plugin} compose up -d`)
+      assert.equal(project.containers(['host1', 'host2']).length, 3)
+      assertWitnessIsEmpty()
+      await project.compose('down')
+    })
+
+  it('replaces a wiped witness with a witness, while the site loses nothing', async () => {
+    const { lost } = await book.visited(async () => {
+      cluster.wipe('host3')
+      await until('host3 has failed', () => registry('members').includes(' failed '))
+      await cluster.operate('docker rollcall host replace --yes --token-file token host3 root@host3')
+      await untilProtected()
+    })
+    assert.deepEqual(lost, [])
+    assert.match(await cluster.type('docker rollcall hosts'), /host3 +reachable +witness/)
+    assertWitnessIsEmpty()
+  })
+})
