@@ -43,6 +43,8 @@ export const target = 's3:s3.invalid/backups'
 export class ProjectBench extends FailoverBench {
   override directory = this.rootOf('laptop')
   override remembersUps = true
+  /** Change the name to deploy a further project. */
+  projectName = 'shop'
   file: ProjectFile = {}
   /** The value of `x-rollcall`. */
   settings: unknown
@@ -210,7 +212,7 @@ export class ProjectBench extends FailoverBench {
   }
 
   #compose(args: string[]): Promise<number> {
-    const project = resolvedProject('shop', this.directory, this.file)
+    const project = resolvedProject(this.projectName, this.directory, this.file)
     if (this.settings !== undefined) project['x-rollcall'] = this.settings
     for (const [key, volume] of Object.entries(project.volumes ?? {})) Object.assign(volume, this.volumeKeys[key])
     const named = args.filter((word) => word in this.file)

@@ -51,7 +51,7 @@ or none if the member has no Docker.`,
   compose: ['ARGS...', 'Run Docker Compose on all hosts'],
   status: [
     '[--format json] [PROJECT]',
-    'Show the sites, the effect of losing a host, and the age of backups',
+    'Show the projects, the sites, the effect of losing a host, and the backups',
     'Exits with status 3 if a problem needs attention, and with status 1 if the status cannot be read.',
   ],
   ui: [
@@ -148,8 +148,11 @@ ROLLCALL_BACKUP in the project's .env, and run "docker rollcall compose up -d".`
     'Keeps the present data under another name. If the command is interrupted, run it again.',
   ],
   failover: [
-    '[--yes] PROJECT [SERVICE]',
+    '[--yes] [--from HOST] PROJECT [SERVICE]',
     "Let the standby of a project's data, or of a service, take over now",
+    `Options:
+  --from HOST    Instead of one project, take over all projects of this lost host at once
+  -y, --yes      Do not ask for confirmation`,
     `While the service's host is running, no data is lost. That host then becomes the standby.
 To give a project standbys, add "x-rollcall: {failover: true}" to its Compose file, and run "docker rollcall compose up -d".`,
   ],

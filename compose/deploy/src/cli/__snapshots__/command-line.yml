@@ -9,7 +9,7 @@ the plugin's command line shows its help:
       connect     Connect to a cluster through any of its hosts
       disconnect  Remove the saved settings and the context
       compose     Run Docker Compose on all hosts
-      status      Show the sites, the effect of losing a host, and the age of backups
+      status      Show the projects, the sites, the effect of losing a host, and the backups
       ui          Open the web UI through the ssh connection
       plan        Show where each service would run, and what "up" would change
       history     List the revisions of a project

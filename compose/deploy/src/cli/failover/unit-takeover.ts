@@ -1,0 +1,312 @@
+/** The steps of `docker rollcall failover` for one unit: the checks and the plan, the change of the owner, and the wait for the standby. */
+import { newestBackupTime, recoveryService } from 'registry/backup-reports'
+import type { Millis } from 'registry/model'
+import { dataUnit, fewHostsReason, lossText, type Ownership, withSwappedHosts } from 'registry/ownership'
+import type { ContainerOnHost, Host } from '../../engine/hosts.ts'
+import { describeBackup } from '../../model/backups/backup-order.ts'
+import type { DataSet } from '../../model/backups/recovery-plan.ts'
+import type { ContainerSummary } from '../../model/docker-shapes.ts'
+import { HostUnreachable, messageOf, Refusal } from '../../model/errors.ts'
+import { unitNameOf } from '../../model/failover/failover-plan.ts'
+import { unitTitle } from '../../model/failover/failover-records.ts'
+import { listOf } from '../../model/placement/wording.ts'
+import { serviceOf } from '../../operations/backups/backed-up-data.ts'
+import { identifyData, noteCompleteCopy } from '../../operations/cleanup/redundant-copies.ts'
+import { describeMirror, usableMirror } from '../../operations/failover/standby-mirror.ts'
+import type { LockedProject } from '../../operations/projects/locked-project.ts'
+import { containersOf } from '../../operations/projects/project-state.ts'
+import { requireSilent } from '../../operations/restores/restore-obstacles.ts'
+import { untilReady } from '../../operations/updates/readiness.ts'
+import { listBackups, reportedBackups } from '../../resources/backups/backup-list.ts'
+import type { Resources } from '../../resources/resources.ts'
+import { changeOwnership, readOwnership } from '../../store/ownership-records.ts'
+import { inRegistry } from '../../store/records.ts'
+import { deferInterruption } from '../interruption.ts'
+
+const pollInterval: Millis = 250
+/** After `up` or a takeover, the standby needs a moment. */
+const armingTimeout: Millis = 20_000
+const migrationAdvice = 'so run "up" afterwards to repeat any migration'
+
+interface Unit {
+  project: string
+  /** The name of the unit. */
+  service: string
+  members: string[]
+  title: string
+  /** The members' repositories. */
+  sets: DataSet[]
+  /** @throws Refusal if the unit has no standby */
+  read(): Promise<Ownership>
+}
+
+/** How the data reaches the standby. */
+interface DataStep {
+  source: 'mirror' | 'backup'
+  /** For the plan that the user confirms. */
+  step: string
+}
+
+export interface PlannedTakeover {
+  project: string
+  /** The present owner. */
+  from: string
+  /** The plan that the user confirms. */
+  text: string
+  /** Makes the standby the owner. */
+  start(): Promise<void>
+  /** Waits until the standby runs the unit. @returns the result in sentences */
+  finish(): Promise<string>
+}
+
+function unitOf(resources: Resources, deployment: LockedProject, service: string): Unit {
+  const project = deployment.state.name
+  const { failovers, backups } = deployment.state.record
+  const members = failovers?.[service]?.members ?? [service]
+  const title = unitTitle(members)
+  const sets = members
+    .map((name) => ({ project, service: name, dataHost: '' }))
+    .filter((set) => backups?.[unitNameOf(set)])
+  const read = async (): Promise<Ownership> => {
+    const { ownership } = await inRegistry(() => readOwnership(resources.registry, project, service))
+    if (ownership && ownership.standby !== '' && !ownership.isSuspended) return ownership
+    if (ownership && deployment.state.unobservedHosts.includes(ownership.owner))
+      throw new Refusal(
+        `${title} has no standby. Start ${ownership.owner} again, or run "docker rollcall ${sets.length > 0 ? `restore ${project}${service === dataUnit ? '' : ` ${service}`}` : `abandon --restore ${ownership.owner}`}".`,
+      )
+    throw new Refusal(`${title} has no standby. ${ownership?.reason || 'Run "docker rollcall compose up -d"'}.`)
+  }
+  return { project, service, members, title, sets, read }
+}
+
+/** Changes nothing. @param name of the unit @throws Refusal if the standby cannot take over */
+export async function planTakeover(
+  resources: Resources,
+  deployment: LockedProject,
+  name: string,
+): Promise<PlannedTakeover> {
+  const unit = unitOf(resources, deployment, name)
+  const { clock } = resources
+  const { project, service, members, title, sets, read } = unit
+  let before = await read()
+  const current = containersOf(deployment.state).find(
+    ({ host, container }) => host === before.owner && members.includes(serviceOf(container)),
+  )
+  if (before.isStarting)
+    throw new Refusal(`${title} is already failing over to ${before.owner}. ${before.reason}`.trim())
+  const standby = deployment.reachableHost(before.standby, listOf(members), `Try again when ${before.standby} is back.`)
+  const owner = current && deployment.reachableHost(current.host, listOf(members))
+  const hasData = sets.length > 0
+  const awaitsStandby = (): boolean =>
+    owner !== undefined && !hasData && !before.members && !before.isArmed && before.reason !== fewHostsReason
+  for (const start = clock.now(); awaitsStandby() && clock.now() - start < armingTimeout; before = await read())
+    await clock.pause(pollInterval)
+  if (awaitsStandby()) throw new Refusal(`${standby.name} cannot take over. ${before.reason}.`)
+  if (!(owner && before.members) && (await containersOn(standby, unit)).length > 0)
+    throw new Refusal(`${standby.name} still has a container of ${title}. Run "docker logs ${recoveryService}" there.`)
+  if (owner === undefined) await requireSilent(resources, [before.owner], title)
+  if (owner && service !== dataUnit && current?.container.State !== 'running')
+    throw new Refusal(`${service} is stopped. Start the service, or use "docker rollcall move".`)
+  const data = !hasData
+    ? undefined
+    : await (owner
+        ? describeHandover(deployment, unit, before, [owner, standby])
+        : describeLoss(resources, deployment, unit, before, standby))
+  const keepsMirror = owner && data?.source === 'mirror'
+  const lines = [
+    ...(data ? [data.step] : []),
+    ...(before.isExclusive && !owner && !before.isArmed
+      ? [`Warning: ${before.owner} is not fenced. Make sure that it is switched off.`]
+      : []),
+    `Start ${listOf(members)} on ${standby.name}${data ? ` from that ${data.source}` : ''}.`,
+    `${owner ? 'Remove' : `If ${before.owner} returns, remove`} the ${members.length > 1 ? 'containers' : 'container'} on ${before.owner}${hasData && !keepsMirror ? ', and keep its data under another name' : ''}. ${before.owner} becomes the standby${keepsMirror ? ', and its data becomes the next mirror' : ''}.`,
+  ]
+  let formerData: Awaited<ReturnType<typeof identifyData>> | undefined
+  return {
+    project,
+    from: before.owner,
+    text: [`Failing ${listOf(members)} of project ${project} over to ${standby.name}:`, ...lines].join('\n  - '),
+    async start() {
+      formerData = owner && hasData ? await identifyData(deployment, owner, members) : undefined
+      const running = owner && current && { host: owner, id: current.container.Id }
+      if (owner && before.members) await handOver(resources, deployment, unit, before, owner)
+      else await swapHosts(resources, deployment, unit, before, running)
+    },
+    async finish() {
+      const after = await untilTakenOver(resources, unit, standby, owner !== undefined)
+      const [takeover] = after.takeovers
+      if (formerData && after.epoch === before.epoch + 1 && takeover?.loss === 0) {
+        await noteCompleteCopy(deployment, formerData, standby)
+        // Without the record, `prune` only warns of the old data.
+        await deployment.save().catch(() => {})
+      }
+      return `${listOf(members)} ${members.length > 1 ? 'are now' : 'runs'} on ${after.owner}. ${lossText(takeover ?? { backupAt: 0, loss: 0 })}.`
+    },
+  }
+}
+
+/** For a running owner of a unit that `x-rollcall` has formed. */
+async function handOver(
+  { log }: Resources,
+  deployment: LockedProject,
+  { project, service, title, read }: Unit,
+  before: Ownership,
+  owner: Host,
+): Promise<void> {
+  log(`${owner.name} is handing ${title} over, and continues if you interrupt this command`)
+  await deployment.confirmLock()
+  await deployment.recovery.call(owner, 'handOver', { project, service }).catch(async (error) => {
+    if ((await read()).epoch > before.epoch) return
+    throw error instanceof HostUnreachable
+      ? error
+      : new Refusal(`${title} stays on ${owner.name}: ${messageOf(error)}.`)
+  })
+}
+
+/** For an owner that is down, and for a service with labels, whose hosts may be too old for a handover. @param running the container, unless the owner is down */
+async function swapHosts(
+  { registry, log }: Resources,
+  deployment: LockedProject,
+  { project, service, title, sets, read }: Unit,
+  before: Ownership,
+  running: ContainerOnHost | undefined,
+): Promise<void> {
+  // The fence of an owner without an armed standby never closes by itself.
+  const stopped = sets.length > 0 || !before.isArmed ? running : undefined
+  const interruption = deferInterruption('failover', log)
+  try {
+    if (stopped) {
+      log(`Stopping ${service} on ${stopped.host.name}`)
+      await stopped.host.engine.containers.stop(stopped.id)
+      interruption.signal.throwIfAborted()
+    }
+    if (stopped && sets.length > 0) {
+      // The service must stay stopped until its data has been copied, also after an interruption.
+      const [outcome] = Object.values(await deployment.recovery.backUp(stopped.host, sets, true))
+      const failure = outcome?.failures[before.standby]
+      if (failure !== '') throw new Refusal(`the last backup has failed: ${failure}`)
+    }
+    await deployment.confirmLock()
+    interruption.signal.throwIfAborted()
+    await inRegistry(() =>
+      changeOwnership(registry, project, service, (ownership) => {
+        // The standby has not waited for the user's confirmation.
+        if (!running && ownership?.owner === before.standby) return ownership
+        const isUnchanged =
+          ownership?.epoch === before.epoch && ownership.standby === before.standby && !ownership.isSuspended
+        if (isUnchanged && (ownership.isArmed || !running || stopped))
+          return { ...withSwappedHosts(ownership), isLossless: stopped !== undefined && sets.length > 0 }
+        throw new Refusal(`the owner or the standby of ${title} has changed meanwhile. Run the command again.`)
+      }),
+    )
+  } catch (error) {
+    // If the write has taken effect after all, the host fences and removes the container.
+    if (stopped && (await read().catch(() => before)).epoch === before.epoch)
+      await stopped.host.engine.containers.start(stopped.id)
+    throw new Refusal(
+      `${messageOf(error).replace(/\.$/, '')}. ${title.replace(/^the /, 'The ')} stays on ${before.owner}.`,
+    )
+  } finally {
+    interruption.end()
+  }
+}
+
+/** @param canReturn whether the former owner is alive, and takes the service back after a failure */
+async function untilTakenOver(resources: Resources, unit: Unit, standby: Host, canReturn: boolean): Promise<Ownership> {
+  const { clock, log } = resources
+  log(`Waiting for ${standby.name}`)
+  for (let failedAt = clock.now(); ; await clock.pause(pollInterval)) {
+    const after = await unit.read()
+    if (after.owner !== standby.name)
+      throw new Refusal(
+        `${standby.name} could not start ${unit.title}, which returns to ${after.owner}. For the cause, run "docker logs ${recoveryService}" on ${standby.name}.`,
+      )
+    // A return takes a few seconds.
+    failedAt = after.reason === '' ? clock.now() : failedAt
+    if (after.isStarting && after.reason !== '' && clock.now() - failedAt >= (canReturn ? armingTimeout : 0))
+      throw new Refusal(`${after.reason}. ${standby.name} keeps trying.`)
+    if (resources.hosts.failureOf(standby)) throw resources.hosts.failureOf(standby)
+    if (after.isStarting) continue
+    for (const { Id, Names } of await containersOn(standby, unit)) {
+      if (after.stopped?.includes(Names[0]?.slice(1) ?? '')) continue
+      await untilReady(resources, { host: standby, id: Id }, [])
+      await resources.networks.untilForwarded(standby, Id)
+    }
+    return after
+  }
+}
+
+async function containersOn({ engine }: Host, { project, members }: Unit): Promise<ContainerSummary[]> {
+  const label = [`project=${project}`, 'oneoff=False'].map((each) => `com.docker.compose.${each}`)
+  return (await engine.containers.list({ label })).filter((each) => members.includes(serviceOf(each)))
+}
+
+async function describeHandover(
+  { recovery }: LockedProject,
+  { service, members }: Unit,
+  ownership: Ownership,
+  hosts: readonly Host[],
+): Promise<DataStep> {
+  const knowing = await recovery.knowingMirrors()
+  if (service === dataUnit && hosts.every((host) => knowing.includes(host)))
+    return {
+      source: 'mirror',
+      step: `Update the mirror on ${ownership.standby}. Then stop ${listOf(members)}, and send the last changes.`,
+    }
+  const start = ownership.members ? 'Copy most of the data. Then stop' : 'Stop'
+  return { source: 'backup', step: `${start} ${listOf(members)}, and make a last backup.` }
+}
+
+async function describeLoss(
+  resources: Resources,
+  { state, recovery }: LockedProject,
+  unit: Unit,
+  ownership: Ownership,
+  standby: Host,
+): Promise<DataStep> {
+  const { name: project, record } = state
+  const list = await listBackups(resources, recovery, { project, record, skipsFurtherTargets: true })
+  const reports = (await reportedBackups(resources)).filter(
+    // `status` offers this command to skip the wait of the standby, which does not look at further targets either.
+    (each) => each.project === project && (unit.service !== dataUnit || !each.target.includes(':')),
+  )
+  const mirror = unit.service === dataUnit ? await usableMirror(recovery, state, standby) : undefined
+  // A backup counts only if it has the data of all members.
+  const backupAt = Math.min(
+    ...unit.sets.map((set) =>
+      Math.max(
+        list.backups.find(({ service }) => service === set.service)?.at ?? 0,
+        newestBackupTime(reports.filter(({ service }) => service === set.service)),
+      ),
+    ),
+  )
+  if (mirror && mirror.at >= backupAt) {
+    const advice =
+      mirror.plan === ownership.plan ? '' : ` The mirror is older than the last deployment, ${migrationAdvice}.`
+    return {
+      source: 'mirror',
+      step: `Use the mirror from ${describeMirror(mirror, Date.now())}. Later changes will be missing.${advice}`,
+    }
+  }
+  const chosen = unit.sets.map((set) => {
+    const newest = list.backups.find(({ service }) => service === set.service)
+    const { epoch = 0, survey } = record.backups?.[unitNameOf(set)] ?? {}
+    const hasAllMounts =
+      newest &&
+      (newest.epoch >= epoch ||
+        Object.entries(survey?.data ?? {}).every(([name, { key }]) => newest.data?.[name]?.key === key))
+    const reportedAt = newestBackupTime(reports.filter(({ service }) => service === set.service))
+    if (hasAllMounts && newest.at >= reportedAt && newest.copies.some(({ place }) => place === standby.name))
+      return newest
+    throw new Refusal(
+      `${standby.name} lacks a current backup of all data of ${set.service}. Run "docker rollcall restore ${project}${unit.service === dataUnit ? '' : ` ${set.service}`}".`,
+    )
+  })
+  const oldest = chosen.reduce((a, b) => (b.at < a.at ? b : a))
+  const isOutdated = (oldest.counter ?? 0) <= (record.failovers?.[unit.service]?.outdatedCounter ?? -1)
+  const advice = isOutdated ? ` The backup is older than the last update, ${migrationAdvice}.` : ''
+  return {
+    source: 'backup',
+    step: `Use the backup from ${describeBackup(oldest, Date.now())}. Later changes will be missing.${advice}`,
+  }
+}
