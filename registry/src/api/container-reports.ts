@@ -54,7 +54,7 @@ export interface ReportedContainer {
   /** The container has the label `dataPerHostLabel`. */
   hasDataPerHost: boolean
   mounts: readonly Mount[]
-  /** Exposed and published ports as in `docker ps`: `5432/tcp`, `8080->80/tcp`. */
+  /** Exposed and published ports as in `docker ps`: `5432/tcp`, `8080->80/tcp`. Only a port on loopback has an address. */
   ports: readonly string[]
   dependencies: readonly Dependency[]
   /** The sites that the container's Traefik labels define. */
@@ -88,6 +88,9 @@ export const finishedLabel = 'rollcall.finished'
 
 export const hasJobLabel = (labels: Record<string, string> | undefined): boolean =>
   labels?.[jobLabel]?.trim().toLowerCase() === 'true' || labels?.[scheduleLabel] !== undefined
+
+/** Begins a port that is published on any loopback address. */
+export const loopbackPrefix = '127.0.0.1:'
 
 export const reportLimits = { containers: 1_000, listItems: 64, text: 400 }
 /** A report counts for this time, unless the host repeats it. */

@@ -1,4 +1,4 @@
-/** The three answers of the overview as lines for a terminal, for `registry status` and `docker rollcall status`. Pure. */
+/** The three answers of the overview and its projects as lines for a terminal, for `registry status` and `docker rollcall status`. Pure. */
 import { wrap } from '../formats/flags.ts'
 import { parseRfc3339 } from '../formats/go-time.ts'
 import { ageText } from '../lib/age.ts'
@@ -7,8 +7,11 @@ import { oneLine } from '../lib/one-line.ts'
 import {
   type Answer,
   backupsAnswer,
+  type HostLossShape,
   lossAnswer,
+  type OverviewShape,
   otherProjectCaveats,
+  type ProjectLineShape,
   projectOverview,
   shownLosses,
   sitesAnswer,
@@ -27,8 +30,10 @@ interface OverviewOptions {
 }
 
 const indent = ' '.repeat(11)
-const width = 78 - indent.length
+const widths = { answer: 100 - indent.length, row: 78 - indent.length }
 const rowsMax = 5
+/** With more projects, the answers list only the rows that need attention. */
+const listedProjectsMax = 3
 
 /** Empty for a cluster without projects, and for the status of an older agent. Control characters are escaped. */
 export function overviewLines(
@@ -37,46 +42,95 @@ export function overviewLines(
 ): string[] {
   if (Overview === undefined) return []
   const overview = project === undefined ? Overview : projectOverview(Overview, project)
-  const ago = (at = ''): string => at && ` ${ageText((parseRfc3339(Time) ?? 0) - (parseRfc3339(at) ?? 0))} ago`
   const section = (title: string, { Status, Text }: Answer, rows: string[], notes: string[] = []): string[] => {
     const shown = project === undefined && rows.length > rowsMax + 1 ? rows.slice(0, rowsMax) : rows
     const rest = shown.length < rows.length ? [`and ${rows.length - shown.length} more`] : []
+    const [answer = '', ...overflow] = wrap(oneLine(Text), widths.answer, '').split('\n')
     return [
-      `${title.padEnd(indent.length)}${marked(Status, oneLine(Text))}`,
+      `${title.padEnd(indent.length)}${marked(Status, answer)}`,
+      ...overflow.map((line) => indent + line),
       ...[...shown, ...rest, ...notes].flatMap((row) =>
-        wrap(oneLine(row), width - 2, `${indent}  `)
+        wrap(oneLine(row), widths.row - 2, `${indent}  `)
           .slice(2)
           .split('\n'),
       ),
     ]
   }
-  const losses = worstFirst(shownLosses(overview).map((loss) => ({ ...loss, ...lossAnswer(loss) })))
-  const reasons = [...new Set(losses.flatMap(({ Reasons }) => Reasons))].map((reason) => {
+  const rows = (overview.Projects?.length ?? 0) > listedProjectsMax ? urgentRows(overview) : allRows(overview, Time)
+  const backups = backupsAnswer(overview)
+  const caveats = [
+    ...survivalCaveats(overview),
+    ...(project === undefined ? [] : otherProjectCaveats(Overview, project)),
+  ]
+  return [
+    ...section('Sites', sitesAnswer(overview), rows.sites),
+    ...section('Host loss', survivalAnswer(overview), rows.losses, [
+      ...survivalAdvice(overview),
+      ...caveats.map((each) => `${each}.`),
+    ]),
+    ...section('Backups', { ...backups, Text: `${backups.Text} ${ago(backups.At, Time)}`.trim() }, rows.backups),
+  ]
+}
+
+const ago = (at: string | undefined, now: string): string =>
+  at ? `${ageText((parseRfc3339(now) ?? 0) - (parseRfc3339(at) ?? 0))} ago` : ''
+
+type Rows = Record<'sites' | 'losses' | 'backups', string[]>
+
+function allRows(overview: OverviewShape, now: string): Rows {
+  return {
+    sites: worstFirst(overview.Sites).map(({ URL, Text }) => `${URL}: ${Text}`),
+    losses: lossRows(shownLosses(overview)),
+    backups: worstFirst(overview.Backups).map(
+      ({ Service, At, Text }) => `${Service}: ${At && `${ago(At, now)}, `}${Text}`,
+    ),
+  }
+}
+
+/** The table of projects has the other facts. While a host is lost, its problem explains the answers. */
+function urgentRows({ Sites, HostLosses, Backups, Takeovers = [] }: OverviewShape): Rows {
+  if (Takeovers.length > 0 || HostLosses.some(({ Unreachable }) => Unreachable))
+    return { sites: [], losses: [], backups: [] }
+  const outages = HostLosses.map((loss) => ({
+    ...loss,
+    Effects: loss.Effects.filter(({ Outcome }) => Outcome !== 'fails-over'),
+  }))
+  return {
+    sites: groupedRows(Sites, ({ Name }) => Name),
+    losses: lossRows(outages),
+    backups: groupedRows(Backups, ({ Service }) => Service),
+  }
+}
+
+/** The rows that need attention. Rows with the same text share a line. */
+function groupedRows<Row extends Answer>(rows: readonly Row[], nameOf: (row: Row) => string): string[] {
+  const urgent = worstFirst(rows).filter(({ Status }) => Status !== 'passing' && Status !== '')
+  return [...Map.groupBy(urgent, ({ Text }) => Text)].map(([text, group]) => `${shortened(group.map(nameOf))}: ${text}`)
+}
+
+function lossRows(all: readonly HostLossShape[]): string[] {
+  const losses = worstFirst(all.map((loss) => ({ ...loss, ...lossAnswer(loss) })))
+  return [...new Set(losses.flatMap(({ Reasons }) => Reasons))].map((reason) => {
     const hosts = losses.flatMap(({ Host, Reasons }) => (Reasons.includes(reason) ? Host : []))
     return `Without ${shortened(hosts).replace(' and ', ' or ')}, ${reason}.`
   })
-  const backups = backupsAnswer(overview)
-  const { Takeovers = [] } = overview
-  const commands = Takeovers.flatMap(({ Command }) =>
-    Command ? oneLine(`To take over at once, run "${Command}".`) : [],
-  )
-  return [
-    ...(commands.length > 0 ? [...commands, ''] : []),
-    ...section(
-      'Sites',
-      sitesAnswer(overview),
-      worstFirst(overview.Sites).map(({ URL, Text }) => `${URL}: ${Text}`),
-    ),
-    ...section('Host loss', survivalAnswer(overview), reasons, [
-      ...survivalAdvice(overview),
-      ...survivalCaveats(overview)
-        .concat(project === undefined ? [] : otherProjectCaveats(Overview, project))
-        .map((each) => `${each}.`),
-    ]),
-    ...section(
-      'Backups',
-      { ...backups, Text: `${backups.Text}${ago(backups.At)}` },
-      worstFirst(overview.Backups).map(({ Service, At, Text }) => `${Service}:${At && `${ago(At)},`} ${Text}`),
-    ),
-  ]
+}
+
+export const projectHeads = ['Project', 'State', 'Host', 'Standby', 'Possible loss', 'Newest backup']
+
+/** The cells below `projectHeads`. @param now in RFC 3339 */
+export function projectCells(project: ProjectLineShape, now: string): string[] {
+  const { Name, Text, Hosts, PossibleLoss, BackupAt } = project
+  const backup = BackupAt === undefined ? '' : ago(BackupAt, now) || 'none'
+  return [Name, Text, hostsText(Hosts), standbyText(project), PossibleLoss, backup].map((cell) => cell || '-')
+}
+
+/** Such as `host1, host2` or `host1 +2`. */
+export const hostsText = (hosts: readonly string[]): string =>
+  hosts.length <= 2 ? hosts.join(', ') : `${hosts[0]} +${hosts.length - 1}`
+
+/** '' for a project without failover. */
+export function standbyText({ Standbys, StandbysReady }: ProjectLineShape): string {
+  if (StandbysReady) return hostsText(Standbys)
+  return Standbys.length === 0 ? 'none' : `${hostsText(Standbys)} (not ready)`
 }

@@ -18,14 +18,32 @@ export interface OverviewShape {
   Backups: ServiceBackupShape[]
   /** The running takeovers, the longest first. Absent if there are none. */
   Takeovers?: TakeoverShape[]
+  /** One entry for each project. Absent in answers of former releases. */
+  Projects?: ProjectLineShape[]
+}
+
+/** `Text` is the state in a word or two, such as `running` or `failing over`. */
+export interface ProjectLineShape extends Answer {
+  Name: string
+  /** The hosts of the containers, beginning with the host of the data. */
+  Hosts: string[]
+  Standbys: string[]
+  /** Whether every service with failover has a standby that would take over. */
+  StandbysReady: boolean
+  /** The writes that the loss of a host may cost, such as `35 seconds` or `since the backup`; '' without data. */
+  PossibleLoss: string
+  /** The newest backup of the service whose backup is oldest, in RFC 3339; '' if a service has none. Absent without data. */
+  BackupAt?: string | undefined
 }
 
 export interface TakeoverShape {
   Project: string
   From: string
   To: string[]
-  /** Until the services should run again; 0 if the takeover is late. */
+  /** Until the services should run again; 0 when the expected time is over. */
   RemainingSeconds: number
+  /** The takeover has lasted much longer than expected. */
+  Late?: true
   Text: string
   /** The command that takes over at once; '' if the containers are starting already. */
   Command: string
@@ -94,6 +112,7 @@ export function projectOverview(overview: OverviewShape, project: string): Overv
     })),
     Backups: overview.Backups.filter(({ Project }) => Project === project),
     ...(overview.Takeovers && { Takeovers: overview.Takeovers.filter(({ Project }) => Project === project) }),
+    ...(overview.Projects && { Projects: overview.Projects.filter(({ Name }) => Name === project) }),
   }
 }
 
@@ -162,12 +181,18 @@ function roundedLoss({ DataLossSeconds = 0, FromMirror }: LossEffect): { seconds
   return { seconds: minutes * 60, text: minutesText(minutes) }
 }
 
-function promiseText({ RecoverySeconds }: RecoveryPromise, { HostLosses }: OverviewShape): string {
-  const [worst] = HostLosses.flatMap(({ Effects }) => Effects)
+/** The greatest loss of writes in the takeovers among these effects; '' if none has data. */
+export function possibleLossText(effects: readonly LossEffect[]): string {
+  const [worst] = effects
     .filter(({ DataLossSeconds = 0 }) => DataLossSeconds > 0)
     .map(roundedLoss)
     .sort((one, other) => other.seconds - one.seconds)
-  return `in ${approximateTime(RecoverySeconds * 1000)}${worst ? `, and may lose ${worst.text} of writes` : ''}`
+  return worst?.text ?? ''
+}
+
+function promiseText({ RecoverySeconds }: RecoveryPromise, { HostLosses }: OverviewShape): string {
+  const loss = possibleLossText(HostLosses.flatMap(({ Effects }) => Effects))
+  return `in ${approximateTime(RecoverySeconds * 1000)}${loss && `, and may lose ${loss} of writes`}`
 }
 
 export function survivalAnswer(overview: OverviewShape): Answer {
@@ -205,7 +230,9 @@ export function otherProjectCaveats({ HostLosses }: OverviewShape, project: stri
 /** What limits the answer about host losses. */
 export function survivalCaveats({ Uncertainty, OtherServices }: OverviewShape): string[] {
   if (Uncertainty !== '') return [Uncertainty]
-  return OtherServices > 0 ? [`For ${count(OtherServices, 'service')} outside projects, run "registry what-if"`] : []
+  return OtherServices > 0
+    ? [`For ${count(OtherServices, 'service')} outside projects, run "registry what-if" on any host`]
+    : []
 }
 
 /** During a takeover, the effects of a further loss would only distract. */

@@ -109,7 +109,7 @@ export interface ProjectContainerShape {
   OneOff: boolean
   /** `Data`: a writable named volume or bind mount, other than the host's sockets and system directories. */
   Mounts: { Type: Mount['type']; Source: string; Target: string; Writable: boolean; Data: boolean }[]
-  /** As in `docker ps`: `5432/tcp`, `8080->80/tcp`. While the container is stopped, the host's port is missing. */
+  /** As in `docker ps`: `5432/tcp`, `8080->80/tcp`, `127.0.0.1:8080->80/tcp`. While the container is stopped, the host's port is missing. */
   Ports: string[]
   /** `Kind`: the condition of `depends_on`, or `lookup` if the container has asked DNS for the service. */
   Dependencies: { Service: string; Kind: Dependency['kind'] }[]

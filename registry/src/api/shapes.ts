@@ -463,8 +463,18 @@ export interface ClusterProblemShape {
   Title: string
   /** Cause and consequence. */
   Detail: string
+  /** For a lost host or its takeovers: `Detail`, split into the projects and the text before them. */
+  Table?: { Introduction: string; Projects: ProjectOutcomeShape[] }
   /** Next steps. `Page`: a path below `/ui/`. `Command`: the same step for a shell, on the host `Node`; '': on any. */
   Next: { Label: string; Page: string; Command: string; Node: string }
+}
+
+export interface ProjectOutcomeShape {
+  Name: string
+  /** Such as `failed over to host1` or `blog-db is down`. */
+  State: string
+  /** `none` or `up to 20 seconds`; '' unless the project's takeovers have finished. */
+  LostWrites: string
 }
 
 export interface LeaderShape {

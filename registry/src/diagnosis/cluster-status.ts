@@ -31,7 +31,7 @@ import type { Phrase } from './phrase.ts'
 import { plainText } from './plain-text.ts'
 import { exposureWarnings } from './problems/exposure-warnings.ts'
 import { isKeptOut, withPoolProblems } from './problems/pool-problems.ts'
-import type { Problem } from './problems/problem.ts'
+import { type Problem, projectSentences } from './problems/problem.ts'
 import { allProblems, clusterProblems } from './problems/problems.ts'
 import { problemsOf, projectShape } from './projects/project-shapes.ts'
 import { recentEvents } from './recent-events.ts'
@@ -121,7 +121,8 @@ const statusText: Readonly<Record<Tone, StatusWord>> = { good: 'passing', warn: 
 const statusOf = (tone: Tone | undefined): StatusWord | '' => (tone === undefined ? '' : statusText[tone])
 
 function problemShape(problem: Problem, { servers }: ClusterState, now: number): ClusterProblemShape {
-  const { id, topic, tone, host = '', service = '', since, title, detail, next } = problem
+  const { id, topic, tone, host = '', service = '', since, title, detail, projects = [], next } = problem
+  const Introduction = plainText(detail, now).trim()
   const { command = servers.voters === 0 ? 'registry join ADDRESS' : 'registry members -health', on = '' } = next
   return {
     ID: id,
@@ -131,7 +132,8 @@ function problemShape(problem: Problem, { servers }: ClusterState, now: number):
     Service: service,
     Since: since === undefined ? '' : rfc3339Time(since),
     Title: plainText(title, now),
-    Detail: plainText(detail, now).trim(),
+    Detail: [Introduction, ...projectSentences(problem)].join(' ').trim(),
+    ...(projects.length > 0 && { Table: { Introduction, Projects: [...projects] } }),
     Next: { Label: next.label, Page: next.address, Command: plainText(command), Node: on },
   }
 }

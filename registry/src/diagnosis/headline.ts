@@ -5,9 +5,11 @@ import { count, listed, shortened, spelled } from '../lib/counts.ts'
 import type { ClusterApi, ClusterState, ServiceCounts } from './cluster-state.ts'
 import { toleranceSentence } from './labels.ts'
 import { code, phrase } from './phrase.ts'
+import { plainText } from './plain-text.ts'
 import { downSites, type Problem } from './problems/problem.ts'
+import { staysStopped } from './projects/failover-units.ts'
 import { otherServiceCount } from './projects/other-instances.ts'
-import { projectServices } from './projects/project-state.ts'
+import { type ProjectService, projectServices } from './projects/project-state.ts'
 
 export function headline({ services, projects }: ClusterState, problems: readonly Problem[]): string {
   const { length } = problems
@@ -18,12 +20,21 @@ export function headline({ services, projects }: ClusterState, problems: readonl
   if (length > 0) return `${spelled(length)} ${length === 1 ? 'problem needs' : 'problems need'} attention`
   const containers = projectServices(projects).flatMap((each) => (each.isJob ? [] : each.containers))
   if (services.size + containers.length === 0) return 'Ready for the first service'
+  const unstarted = projectServices(projects)
+    .filter(hasNeverStarted)
+    .map(({ qualifiedName }) => qualifiedName)
+  if (unstarted.length > 0)
+    return plainText(`${shortened(unstarted)} ${unstarted.length === 1 ? 'has' : 'have'} not been started`)
   if (containers.some(({ state }) => state !== 'running')) return 'No problems found'
   if (containers.some(({ condition }) => condition !== 'healthy')) return 'All services are running'
   // Without a problem, an instance that does not answer is one that starts.
   const isSure = [...services.values()].every((each) => each.unchecked === 0 && each.answering === each.instances)
   return isSure ? 'All services are healthy' : 'All services are running'
 }
+
+/** A takeover only creates the containers that were stopped. */
+const hasNeverStarted = (service: ProjectService): boolean =>
+  !service.isJob && !staysStopped(service) && service.containers.every(({ condition }) => condition === 'created')
 
 export const summary = (state: ClusterState): string =>
   state.projects.length > 0 ? projectSummary(state) : catalogSummary(state)

@@ -3,6 +3,7 @@ import { type BackupReport, backupMeta, recoveryService } from '../../src/api/ba
 import { containerMarks } from '../../src/api/container-meta.ts'
 import { qualifiedName, type ReportedContainer } from '../../src/api/container-reports.ts'
 import { entryService, floatingService, siteName } from '../../src/api/entry-point.ts'
+import type { Notice } from '../../src/api/notices.ts'
 import { type Ownership, ownershipKey, ownershipText } from '../../src/api/ownership.ts'
 import type { ClusterStatusShape } from '../../src/api/shapes.ts'
 import { clusterStatusSteps } from '../../src/diagnosis/cluster-status.ts'
@@ -22,31 +23,42 @@ export interface SiteSetup {
 }
 
 export class SampleSites extends PageReader {
-  static async create({
-    servers = hosts,
-    proxies = hosts,
-    hasFloatingAddress = true,
-  }: SiteSetup = {}): Promise<SampleSites> {
-    const identity = { id: '', name: 'host1', datacenter: 'dc1', host: '10.0.0.1', port: 8300 }
-    const sites = new SampleSites(new SingleNode({ identity }))
-    sites.node.options.clock.wall = () => now
-    sites.setServers(Object.fromEntries(servers.map((name) => [name, 'alive'])))
+  static async create(setup: SiteSetup = {}): Promise<SampleSites> {
+    const sites = SampleSites.#withServers(setup)
     for (const name of hosts)
       sites.run(name, 'blog', 'web', { urls: ['https://blog.example.com'], dependencies: needs('db') })
     for (const name of ['host1', 'host2']) sites.run(name, 'wiki', 'app', { urls: ['https://wiki.example.com'] })
     sites.run('host3', 'blog', 'db', mounted('blog_data'))
     sites.run('host2', 'blog', 'worker')
     sites.run('host1', 'blog', 'migrate', exited('finished'))
-    for (const name of servers) sites.backUp(name)
+    sites.#startOwnServices(setup)
     sites.backUp('host3', {})
-    for (const name of proxies) {
-      const meta = { address: '10.0.0.50', ...(name === proxies[0] && { held: 'yes' }) }
-      sites.offer(name, entryService, { https: 'yes' })
-      if (hasFloatingAddress) sites.offer(name, floatingService, meta)
-    }
     await sites.own('db')
     await sites.own('worker', { owner: 'host2', standby: 'host1' })
     return sites
+  }
+
+  static withoutProjects(): SampleSites {
+    const sites = SampleSites.#withServers({})
+    sites.#startOwnServices({})
+    return sites
+  }
+
+  static #withServers({ servers = hosts }: SiteSetup): SampleSites {
+    const identity = { id: '', name: 'host1', datacenter: 'dc1', host: '10.0.0.1', port: 8300 }
+    const sites = new SampleSites(new SingleNode({ identity }))
+    sites.node.options.clock.wall = () => now
+    sites.setServers(Object.fromEntries(servers.map((name) => [name, 'alive'])))
+    return sites
+  }
+
+  #startOwnServices({ servers = hosts, proxies = hosts, hasFloatingAddress = true }: SiteSetup): void {
+    for (const name of servers) this.backUp(name)
+    for (const name of proxies) {
+      const meta = { address: '10.0.0.50', ...(name === proxies[0] && { held: 'yes' }) }
+      this.offer(name, entryService, { https: 'yes' })
+      if (hasFloatingAddress) this.offer(name, floatingService, meta)
+    }
   }
 
   readonly #containers = new Map<string, ReportedContainer[]>()
@@ -82,7 +94,7 @@ export class SampleSites extends PageReader {
   }
 
   /** By default, host3 owns the service of blog, and host2 is its armed standby. */
-  async own(service: string, changes: Partial<Ownership> = {}): Promise<void> {
+  async own(service: string, changes: Partial<Ownership> = {}, project = 'blog'): Promise<void> {
     const ownership: Ownership = {
       ...{
         serial: 1,
@@ -105,16 +117,35 @@ export class SampleSites extends PageReader {
     }
     await this.node.request(
       'PUT',
-      `/v1/kv/${ownershipKey('blog', service)}`,
+      `/v1/kv/${ownershipKey(project, service)}`,
       ownershipText({ ...ownership, ...changes }, now),
     )
   }
 
-  /** Lets the sidecar of the host's Traefik report a notice. */
-  notice(node: string, kind: string, subject = 'blog.example.com'): void {
-    const notices = [{ kind, subject, reason: 'responds with status 502', service: '', since: now - minute, facts: {} }]
+  /** Lets the sidecar of the host's Traefik report a notice about each subject. */
+  notice(node: string, kind: string, subject = 'blog.example.com', ...others: string[]): void {
+    const notice = { kind, reason: 'responds with status 502', service: '', since: now - minute, facts: {} }
+    this.#setNotices(
+      node,
+      [subject, ...others].map((each) => ({ ...notice, subject: each })),
+    )
+  }
+
+  clearNotices(node: string): void {
+    this.#setNotices(node, [])
+  }
+
+  #setNotices(node: string, notices: Notice[]): void {
     this.node.apply({ type: 'notices.set', node, source: 'program/entry', notices })
     if (node === 'host1') Object.assign(this.api, { notices: { own: () => notices } })
+  }
+
+  /** Makes the host unreachable. The loss becomes the only event. */
+  failAt(node: string, at: number): void {
+    this.fail(node)
+    const event = { id: 1, index: 1, kind: 'member-failed', node, at }
+    const value = [{ ...this.api.view.clusterEvents().value[Symbol.iterator]().next().value, ...event }]
+    Object.assign(this.node.store, { clusterEvents: () => ({ value }) })
   }
 
   /** host3 has failed, and host2 is starting the database. */

@@ -66,8 +66,8 @@ export function dataTests(cluster: DeployCluster): void {
     )
     assertMentions(
       cluster.network.registry('host1', 'status').output,
-      'shop-db has failed over from host2 to host3',
-      /writes of up to \d+ seconds were lost/,
+      'host2 is unreachable',
+      /shop +failed over to host3 +up to \d+ seconds/,
     )
     const before = shop.containers(['host1', 'host3'])
     assertMentions(await shop.refused('up -d'), 'no standby until host2 is back')

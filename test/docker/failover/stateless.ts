@@ -46,9 +46,7 @@ export function statelessTests(cluster: DeployCluster): void {
     assert.equal(text, '1 motd1 secret')
     for (const target of ['worker', firstAddress])
       await until(`${target} leads to host3`, () => jobs.request(target) === jobs.idOn('host3'))
-    await until('status tells of the takeover', () =>
-      registry('status').includes('jobs-worker has failed over from host2 to host3'),
-    )
+    await until('status tells of the takeover', () => /jobs +failed over to host3/.test(registry('status')))
     assertMentions(registry('events -kind=project-failover'), 'worker: host2 → host3', 'The service has no data')
   })
 

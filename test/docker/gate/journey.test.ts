@@ -121,6 +121,13 @@ describe('the journey of a site on three hosts', () => {
     assert.equal(cluster.visit('/').stdout, '2')
     const { loss } = site.ownership().takeovers[0]!
     assert.ok(lostSeconds <= loss / 1000, `the visitors lost ${lostSeconds} s, but Rollcall reports ${loss} ms`)
+    await until('the status has the takeover, and shows the project as running', async () => {
+      const { code, output } = await cluster.start('docker rollcall status').result
+      assert.equal(code, 3, output)
+      assertMentions(output, `${owner} is unreachable`, /^ {2}gallery +failed over to .* up to \d+ /m)
+      assertMentions(output, new RegExp(`^gallery +running +${standby}`, 'm'))
+      return true
+    })
   })
 
   it('runs the job on the new host', untilJobHasRun)

@@ -23,10 +23,9 @@ a published database in status appears once, beside the agent's other warnings:
       > docker ps
 
     Warning: shop-db-1 on host1 publishes the database port 5432 on a public address
-      Unless your provider's firewall blocks the port, anyone on the internet can
-      connect: Docker's published ports bypass ufw. The project's services reach
-      the database without a published port, so remove the port from "ports", or
-      write "ports: !reset []" in an override file. To connect from your machine,
-      write "ports: !override ['127.0.0.1:5432:5432']" instead, and open a tunnel
-      with "ssh -L 5432:127.0.0.1:5432 USER@HOST".
+      Unless your provider's firewall blocks the port, anyone on the internet can connect: Docker's
+      published ports bypass ufw. The project's services reach the database without a published port, so
+      remove the port from "ports", or write "ports: !reset []" in an override file. To connect from
+      your machine, write "ports: !override ['127.0.0.1:5432:5432']" instead, and open a tunnel with
+      "ssh -L 5432:127.0.0.1:5432 USER@HOST".
       > on host1: docker ps

@@ -4,11 +4,13 @@ import {
   dataPerHostLabel,
   finishedLabel,
   hasJobLabel,
+  loopbackPrefix,
   type ReportedContainer,
   reportLimits,
 } from 'registry/container-reports'
 import { siteUrls } from 'registry/entry-point'
 import { parseRfc3339 } from 'registry/go-time'
+import { isLoopback } from 'registry/ip'
 import { composeServiceOf } from '../../docker/compose-labels.ts'
 import { type Container, portText } from '../../docker/container.ts'
 
@@ -57,7 +59,10 @@ function portsOf({ exposed, bareExposed = [], published, requested }: Container)
   const all = [...exposed, ...bareExposed.map((containerPort) => ({ containerPort, protocol: 'tcp' as const }))]
   const closed = all.filter((port) => !open.some((each) => portText(each) === portText(port)))
   const hostPorts = open.flatMap((port) =>
-    port.bindings.map(({ hostPort }) => `${requested ? '' : hostPort}->${portText(port)}`),
+    port.bindings.map(
+      ({ address, hostPort }) =>
+        `${isLoopback(address) ? loopbackPrefix : ''}${requested ? '' : hostPort}->${portText(port)}`,
+    ),
   )
   return [...new Set([...hostPorts, ...closed.map(portText)])]
 }

@@ -44,6 +44,13 @@ describe('the facts of a project container', () => {
     assert.equal(containerFacts(container('import', { labels }), projects)?.isJob, false)
   })
 
+  it('mark a port that is published on loopback', () => {
+    const bindings = [{ address: '127.0.0.1', hostPort: 5432 }]
+    const published = [{ containerPort: 5432, protocol: 'tcp' as const, bindings }]
+    const { ports } = containerFacts({ ...container('db'), published }, projects)!
+    assert.equal(ports[0], '127.0.0.1:5432->5432/tcp')
+  })
+
   it('have its mounts and restarts, and no environment value or command', () => {
     const inspected = recordedInspectResponse()
     const Labels = container('db', { labels: { 'rollcall.data': 'Per-Host' } }).labels

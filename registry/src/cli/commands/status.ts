@@ -3,7 +3,7 @@
  * listed; where there are many, the healthy ones are only counted.
  */
 
-import { overviewLines } from '../../api/overview-text.ts'
+import { overviewLines, projectCells, projectHeads } from '../../api/overview-text.ts'
 import type { ClusterStatusShape, HostStatusShape } from '../../api/shapes.ts'
 import { datacenterFlag } from '../../client/node/connection-flags.ts'
 import {
@@ -27,7 +27,7 @@ import { namedColumns, serviceTable, tones } from './shared/service-table.ts'
 import { upgradeAdvice } from './shared/upgrade-advice.ts'
 
 /** Up to this many hosts or services are all listed. */
-const allMax = { hosts: 12, projects: 8, services: 15 }
+const allMax = { hosts: 12, projects: 20, services: 15 }
 /** In longer lists, at most this many unhealthy ones are shown. */
 const unwellMax = 10
 const width = 78
@@ -141,14 +141,17 @@ function collapsed<Row>(
   return { shown, rest: rows.length - shown.length }
 }
 
-function projectLines({ Projects = [] }: ClusterStatusShape, style: TextStyle): string[] {
+function projectLines({ Projects = [], Overview, Time }: ClusterStatusShape, style: TextStyle): string[] {
   if (Projects.length === 0) return []
+  // Agents of former releases have only a summary of each project.
+  if (Overview?.Projects === undefined) return ['', ...projectTable(Projects, style)]
   const isWell = ({ Status }: { Status: string }) => Status === 'passing' || Status === ''
-  const { shown, rest } = collapsed(Projects, allMax.projects, isWell)
+  const { shown, rest } = collapsed(Overview.Projects, allMax.projects, isWell)
+  const rows = shown.map((each) => projectCells({ ...each, Text: markedStatus(each.Status, each.Text, style) }, Time))
   return [
     '',
-    ...projectTable(shown, style),
-    ...restLines(rest, 'project', Projects.filter(isWell).length, 'registry projects'),
+    ...(rows.length === 0 ? [] : namedColumns([projectHeads, ...rows])),
+    ...restLines(rest, 'project', Overview.Projects.filter(isWell).length, 'registry projects'),
   ]
 }
 

@@ -124,13 +124,14 @@ function proxyEffects(state: ClusterState, host: HostState, sites: readonly Site
   const about = { Kind: 'proxy' as const, Subject: 'Traefik', Projects: projectsOf(sites) }
   if (entry.outcome === 'none') {
     const advice = entryHosts(state).length === 1 && {
-      Advice: 'Run "scripts/join.sh --with traefik" on a second host.',
+      Advice:
+        'To run Traefik on more hosts, run "docker rollcall init --floating-ip ADDRESS USER@HOST...", or use --entry-hook or --load-balancer.',
     }
     return [{ ...about, Outcome: 'stops', Text: 'will run on no host', ...advice }]
   }
   if (entry.outcome === 'stays') {
     const Advice =
-      'Unless you have a load balancer, give each host with Traefik a working --floating-ip or --entry-hook.'
+      'Unless you have a load balancer, run "docker rollcall init USER@HOST..." with a working --floating-ip or --entry-hook.'
     return [{ ...about, Outcome: 'uncertain', Text: 'will be reachable only at the addresses of other hosts', Advice }]
   }
   const floating = floatingAddressOf(host)

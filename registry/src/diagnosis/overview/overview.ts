@@ -8,6 +8,7 @@ import { runningTakeovers } from '../projects/running-takeovers.ts'
 import { declaredSites } from '../sites.ts'
 import { backupAges } from './backup-ages.ts'
 import { hostLosses } from './host-losses.ts'
+import { projectLine } from './project-lines.ts'
 import { siteHealth } from './site-health.ts'
 
 /** Undefined for a cluster without projects. @param now wall clock */
@@ -23,7 +24,7 @@ export function overviewOf(
   const Uncertainty = uncertaintyOf(state, isRestricted)
   const sites = declaredSites(state)
   const Takeovers = Uncertainty === '' ? runningTakeovers(state, new ChangeTimes(api.view), now) : []
-  return {
+  const overview: OverviewShape = {
     Uncertainty,
     Sites: siteHealth(state, sites, problems, Uncertainty === ''),
     HostLosses: Uncertainty === '' ? hostLosses(api, state, sites, now) : [],
@@ -31,6 +32,8 @@ export function overviewOf(
     Backups: backupAges(state, isRestricted, now),
     ...(Takeovers.length > 0 && { Takeovers }),
   }
+  const silent = state.hosts.flatMap(({ node, isSilent }) => (isSilent ? node.name : []))
+  return { ...overview, Projects: state.projects.map((each) => projectLine(each, overview, silent)) }
 }
 
 function uncertaintyOf({ hasLeader, servers, isolation }: ClusterState, isRestricted: boolean): string {

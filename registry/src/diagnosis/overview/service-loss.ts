@@ -5,7 +5,7 @@ import { lossDurationText } from '../../api/ownership.ts'
 import type { Millis, NodeName } from '../../model.ts'
 import type { HostState } from '../cluster-state.ts'
 import { backupCoverage, hasUploads } from '../projects/backup-coverage.ts'
-import { isEntryPoint, isServing, withoutUncopiedMounts } from '../projects/container-conditions.ts'
+import { isExposed, isServing, withoutUncopiedMounts } from '../projects/container-conditions.ts'
 import { mirrorLoss } from '../projects/mirror-loss.ts'
 import type { ProjectService } from '../projects/project-state.ts'
 import { type HostBackup, hasFutureDate, writtenData } from '../projects/service-backups.ts'
@@ -40,7 +40,7 @@ export function serviceLoss(service: ProjectService, facts: LossFacts): Loss {
       ? replicas(service)
       : outage(service, host.node.name)
   if (isProxied || loss.Outcome === 'stops' || loss.Outcome === 'uncertain') return loss
-  return service.containers.some(isEntryPoint)
+  return service.containers.some(isExposed)
     ? { Outcome: 'uncertain', Text: 'will be reachable only at the addresses of other hosts' }
     : loss
 }

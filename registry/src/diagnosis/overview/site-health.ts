@@ -3,6 +3,7 @@ import { entryNotices, entryService, siteCheckKey } from '../../api/entry-point.
 import type { Answer, SiteShape } from '../../api/overview.ts'
 import { typedTruth } from '../../formats/typed-values.ts'
 import { count, shortened } from '../../lib/counts.ts'
+import type { NodeName } from '../../model.ts'
 import type { ClusterState } from '../cluster-state.ts'
 import { downSites, type Problem } from '../problems/problem.ts'
 import { isServing } from '../projects/container-conditions.ts'
@@ -35,7 +36,7 @@ export function siteHealth(
   )
 
   function healthOf(site: Site): Answer {
-    const { name, backends, services } = site
+    const { name, backends } = site
     const lacking = missing.filter(({ project }) => projectsOf([site]).includes(project))
     const cause =
       isCertain &&
@@ -43,7 +44,7 @@ export function siteHealth(
       `${shortened(lacking.map((each) => each.qualifiedName))} ${lacking.length === 1 ? 'is' : 'are'} unavailable`
     if (down.includes(name)) return { Status: 'critical', Text: cause ? `down; ${cause}` : 'down' }
     if (!isCertain) return { Status: 'unknown', Text: 'unknown' }
-    if (backends.length === 0 && !services.some((each) => runsOn(each, hosts))) return { Status: '', Text: 'stopped' }
+    if (isStopped(site, hosts)) return { Status: '', Text: 'stopped' }
     const reported = (kind: string, text: string): string | false => {
       const reporting = proxies.filter((host) => noticeOn(host, kind, name))
       return reporting.length > 0 && `${text} on ${hostNames(reporting)}`
@@ -71,6 +72,15 @@ export function siteHealth(
   }
 
   return sites.map((site) => ({ Name: site.name, URL: site.url, Projects: projectsOf([site]), ...healthOf(site) }))
+}
+
+/** For a few seconds after a stop, a container counts as changing, and its instance as draining. */
+function isStopped({ backends, services }: Site, hosts: readonly NodeName[]): boolean {
+  const containers = services.flatMap((each) => each.containers)
+  const wasStopped =
+    containers.length > 0 && containers.every(({ end, condition }) => end === 'stopped' && condition !== 'unknown')
+  if (wasStopped && backends.every(({ instance }) => instance.isLeftOut)) return true
+  return backends.length === 0 && !services.some((each) => runsOn(each, hosts))
 }
 
 /** Why some visitors may not reach a working proxy. */

@@ -10,7 +10,7 @@ import { whatIfSteps } from '../what-if.ts'
 const now = Date.UTC(2026, 11, 31)
 const minute = 60_000
 const takeovers = [
-  { from: 'host3', to: 'host2', at: now - minute, index: 1, backupAt: now - 9 * minute, loss: 4.5 * minute },
+  { from: 'host3', to: 'host2', at: now - minute, index: 1000, backupAt: now - 9 * minute, loss: 4.5 * minute },
 ]
 
 function shop() {

@@ -11,7 +11,7 @@ import {
 import { shownText } from '../../api/secrets.ts'
 import { shellWord } from '../../lib/shell-word.ts'
 import type { Millis } from '../../model.ts'
-import type { ClusterState } from '../cluster-state.ts'
+import type { ClusterState, HostState } from '../cluster-state.ts'
 import { projectAddress } from '../links.ts'
 import { code, phrase } from '../phrase.ts'
 import { unitOperands, withMergedUnits } from '../projects/failover-units.ts'
@@ -21,7 +21,7 @@ import { faultId } from './project-problems.ts'
 import { awaitsVoter } from './voter-problems.ts'
 
 /** Long enough for a notification. */
-const takeoverShown: Millis = 300_000
+export const takeoverShown: Millis = 300_000
 /** A new standby needs a moment, or its first round or backup. An update needs longer. Rounds fail while the standby reboots. */
 const delays = { arming: 30_000, firstData: 300_000, update: 600_000, failingRounds: 180_000 }
 /** Leaves room for the remedy in a notification. */
@@ -31,7 +31,7 @@ export function failoverProblems(state: ClusterState, now: Millis): Problem[] {
   return withMergedUnits(projectServices(state.projects)).flatMap((service) =>
     service.ownership
       ? [
-          ...takeoverProblems(service, service.ownership, now),
+          ...takeoverProblems(service, service.ownership, state.hosts, now),
           ...protectionProblems(service, service.ownership, state, now),
         ]
       : [],
@@ -77,19 +77,26 @@ function about(
   return { topic: 'services', tone: 'warn', project, ...(name && { service: qualifiedName }), next }
 }
 
-function takeoverProblems(service: ProjectService, ownership: Ownership, now: Millis): Problem[] {
-  const [latest] = ownership.takeovers
-  if (latest === undefined || now - latest.at > takeoverShown) return []
-  const { from, to, at, index, backupAt, loss } = latest
-  // After a handover, the former owner's data becomes the next mirror.
-  const isDataKept = backupAt > 0 && (loss > 0 || currentMirror(ownership)?.standby !== from)
+export const isTakeoverProblem = ({ id }: Problem): boolean => id.startsWith('takeover-')
+
+/** A takeover without a loss, such as a planned handover, is only an event. */
+function takeoverProblems(
+  service: ProjectService,
+  { takeovers: [latest] }: Ownership,
+  hosts: readonly HostState[],
+  now: Millis,
+): Problem[] {
+  if (latest === undefined || latest.loss === 0 || now - latest.at > takeoverShown) return []
+  const { from, to, at, index } = latest
+  // A host that has joined since then has only taken over the name.
+  const isDataKept = hosts.some(({ node }) => node.name === from && node.createIndex > 0 && node.createIndex < index)
   return [
     {
       ...about(service, `registry projects ${shellWord(service.project)}`),
       id: `takeover-${faultId(service)}:${index}`,
       since: at,
       lostHost: from,
-      brief: backupAt > 0 && `${lossText(latest)}.`,
+      isPast: true,
       title: `${service.qualifiedName} has failed over from ${from} to ${to}`,
       detail: `${lossText(latest)}.${isDataKept ? ` ${from} keeps its data under another name.` : ''}`,
     },
@@ -134,7 +141,11 @@ function standbyProblems(
     {
       ...about(service, command),
       lostHost: isSuspended ? undefined : lostHost,
-      brief: command === protect && !silent.includes(owner) && phrase`To choose another standby, run ${code(protect)}.`,
+      sharedTitle: { subject: qualifiedName, one: 'has no standby', many: 'have no standby' },
+      brief:
+        command === protect &&
+        !silent.includes(owner) &&
+        phrase`To choose another standby, run ${code('docker rollcall protect')}.`,
       ...{ id, since, title: `${qualifiedName} has no standby` },
       detail: `${detail}${rounds} If ${owner} fails, no other host starts ${service.name ? 'the service' : 'the services with data'}.`,
     },

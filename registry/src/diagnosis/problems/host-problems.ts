@@ -1,7 +1,6 @@
 /** Hosts that are silent, cannot write, are in maintenance or fail a check of their own, each with what that does to its instances. */
 
 import { cutOffCheckId, type SyncProblem } from '../../agent/members/sync-problems.ts'
-import { catalogSpelling } from '../../api/container-reports.ts'
 import { isOwnService } from '../../api/entry-point.ts'
 import { readNetworks } from '../../api/spanning-networks.ts'
 import { count, shortened } from '../../lib/counts.ts'
@@ -13,13 +12,14 @@ import { failedRegistratorCheck, maintenanceReason, quotedCheck } from '../healt
 import { remainingToleranceText, voterNoun } from '../labels.ts'
 import { address, hostAddress } from '../links.ts'
 import { outputEnd } from '../output-line.ts'
-import { phrase, time } from '../phrase.ts'
+import { code, type Phrase, phrase, time } from '../phrase.ts'
 import { isTakenOver } from '../projects/expected-takeovers.ts'
+import { isProjectInstance } from '../projects/other-instances.ts'
 import { isPresent, projectServices, runsOn } from '../projects/project-state.ts'
 import { entryWithout, hostNames, instanceOn } from '../sites.ts'
 import { isBeyondUplink, silentSites, tunnelAdvice } from './path-problems.ts'
-import { collapseAbove, type NextStep, type Problem } from './problem.ts'
-import { lossText, restoreAdvice, silentId } from './project-problems.ts'
+import { collapseAbove, type NextStep, type Problem, rowsMax } from './problem.ts'
+import { lossText, restoreAdvice, sideEffects, silentId } from './project-problems.ts'
 
 /** Other agents reach this leader, which reaches none of them. Writes succeed, because no other server votes. */
 export const isCutOffSoleVoter = ({ isolation, servers, hosts }: ClusterState): boolean =>
@@ -78,8 +78,8 @@ export function silentHosts(state: ClusterState, times: ChangeTimes): Problem[] 
       tone: 'bad',
       title: phrase`${host.node.name} is unreachable${at !== undefined && phrase` (${time(at, 'since')})`}`,
       detail: [
-        `${consequences([host], state)} ${tunnelAdvice(host)?.text ?? natHint(host, state)}`.trim(),
-        hasLostDeployedService(host, state) && [' ', restoreAdvice(host.node.name)],
+        `${consequences([host], state, sideEffects)} ${tunnelAdvice(host)?.text ?? natHint(host, state)}`.trim(),
+        recoveryAdvice(host, state),
       ],
       next: hostStep(host, 'What to do'),
     }
@@ -99,7 +99,9 @@ export function silentHosts(state: ClusterState, times: ChangeTimes): Problem[] 
       parts: () => hosts.map((host) => ({ ...each(host), detail: `${cause} ${consequences([host], state)}` })),
     }
   }
-  const others = collapseAbove(silent, each, () => ({
+  // The parts of a collapsed problem get no table of projects.
+  const withServices = (host: HostState): Problem => ({ ...each(host), detail: consequences([host], state) })
+  const others = collapseAbove(silent, silent.length > rowsMax ? withServices : each, () => ({
     id: 'silent',
     topic: 'members',
     tone: 'bad',
@@ -117,8 +119,19 @@ export function silentHosts(state: ClusterState, times: ChangeTimes): Problem[] 
   return [...own.map(unheard), ...sites.map(site), ...others]
 }
 
+function recoveryAdvice(host: HostState, state: ClusterState): Phrase {
+  const { name } = host.node
+  if (hasLostDeployedService(host, state)) return [' ', restoreAdvice(name)]
+  const hasFailover = projectServices(state.projects).some(({ ownership }) => ownership !== undefined)
+  if (isTakenOver(host, state) || (!hasFailover && deployedProjects(host).length === 0)) return undefined
+  return phrase` If ${name} will not return, run ${code(`docker rollcall host replace ${shellWord(name)} USER@NEW`)}.`
+}
+
+const deployedProjects = (host: HostState): readonly string[] =>
+  readNetworks(instanceOn(host, privateNetworkService)?.service.meta)?.projects ?? []
+
 export function hasLostDeployedService(host: HostState, state: ClusterState): boolean {
-  const deployed = readNetworks(instanceOn(host, privateNetworkService)?.service.meta)?.projects ?? []
+  const deployed = deployedProjects(host)
   return (
     !isTakenOver(host, state) &&
     projectServices(state.projects).some(
@@ -127,18 +140,18 @@ export function hasLostDeployedService(host: HostState, state: ClusterState): bo
   )
 }
 
-/** The consequences of losing these hosts. */
-export function consequences(hosts: readonly HostState[], state: ClusterState): string {
+/** The consequences of losing these hosts. @param projectText the sentences about the services of projects */
+export function consequences(hosts: readonly HostState[], state: ClusterState, projectText = lossText): string {
   const whose = hosts.length === 1 ? 'Its' : 'Their'
-  const deployed = new Set(projectServices(state.projects).map(({ qualifiedName }) => catalogSpelling(qualifiedName)))
+  const isDeployed = isProjectInstance(state)
   const instances = hosts.flatMap((host) => host.instances).filter(({ service }) => !isOwnService(service.name))
-  const loss = lossText(
+  const loss = projectText(
     hosts.map(({ node }) => node.name),
     projectServices(state.projects),
   )
   const sentences = [entryText(hosts, state), loss].filter((each) => each !== '')
   // The sentences about the projects cover their instances.
-  if (instances.some(({ service, isLeftOut }) => !isLeftOut || !deployed.has(service.name))) {
+  if (instances.some((each) => !each.isLeftOut || !isDeployed(each))) {
     const [subject, verb] =
       instances.length === 1
         ? [`${whose} only instance`, 'is']
@@ -147,9 +160,8 @@ export function consequences(hosts: readonly HostState[], state: ClusterState): 
       ? `${verb} excluded from DNS`
       : `${verb === 'is' ? 'remains' : 'remain'} in DNS until a leader records the failure`
     sentences.push(`${subject} ${outcome}.`)
-    const alone = [...new Set(instances.map(({ service }) => service.name))].filter(
-      (name) => state.services.get(name)?.answering === 0 && !deployed.has(name),
-    )
+    const names = instances.flatMap((each) => (isDeployed(each) ? [] : each.service.name))
+    const alone = [...new Set(names)].filter((name) => state.services.get(name)?.answering === 0)
     if (alone.length > 0) sentences.push(`There are no other healthy instances of ${shortened(alone)}.`)
   }
   const servers = hosts.filter(({ role }) => role === 'server' || role === 'leader')

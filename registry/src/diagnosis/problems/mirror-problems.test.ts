@@ -111,7 +111,7 @@ describe('a mirror', () => {
 })
 
 describe('the alert after a takeover from a mirror', () => {
-  const takeover = { from: 'host2', to: 'host3', at: now, index: 1, backupAt: now - 2 * minute }
+  const takeover = { from: 'host2', to: 'host3', at: now, index: 1000, backupAt: now - 2 * minute }
 
   it('gives the loss in seconds, and mentions no backup', async () => {
     const [alert] = alerts(await blog({}, { takeovers: [{ ...takeover, loss: 27_300 }] }))
@@ -119,8 +119,16 @@ describe('the alert after a takeover from a mirror', () => {
     assert.doesNotMatch(alert!.title + alert!.detail, /backup/)
   })
 
-  it('mentions no kept data after a handover', async () => {
-    const [alert] = alerts(await blog({}, { takeovers: [{ ...takeover, loss: 0 }] }))
+  it('mentions no kept data if the former host has been replaced under its name', async () => {
+    const [alert] = alerts(await blog({}, { takeovers: [{ ...takeover, index: 1, loss: 27_300 }] }))
     matchSnapshot(alert!.detail)
+  })
+
+  it('is not sent after a handover, which is no problem either', async () => {
+    for (const backupAt of [takeover.backupAt, 0]) {
+      const sites = await blog({}, { takeovers: [{ ...takeover, backupAt, loss: 0 }] })
+      assert.deepEqual(alerts(sites), [])
+      assert.deepEqual(sites.status().Problems, [])
+    }
   })
 })

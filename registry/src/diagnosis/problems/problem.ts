@@ -2,7 +2,8 @@
  * One thing that needs attention: what is wrong, where, since when, what follows, and what to type. The page, `registry
  * status`, `registry doctor` and messages show it, and know nothing about any single problem.
  */
-import type { ProblemTopic } from '../../api/shapes.ts'
+import { outcomeSentence } from '../../api/problem-text.ts'
+import type { ProblemTopic, ProjectOutcomeShape } from '../../api/shapes.ts'
 import type { Millis, NodeName, ServiceName } from '../../model.ts'
 import type { Phrase } from '../phrase.ts'
 
@@ -36,8 +37,18 @@ export interface Problem {
   lostHost?: NodeName | undefined
   /** The part of `detail` that is still shown then. */
   brief?: Phrase
-  /** The problems that follow from this problem. Only notifications report them separately. */
+  /** Replaces `title` then. Problems with the same words share a sentence. */
+  sharedTitle?: { subject: string; one: string; many: string }
+  /** Notifications report the problem separately even then. */
+  hasOwnAlert?: true
+  /** The problems that follow from this problem. */
   consequences?: readonly Problem[]
+  /** The consequences that notifications report separately. */
+  alerts?: readonly Problem[]
+  /** For a lost host or its takeovers, the table of the projects, which follows `detail`. */
+  projects?: readonly ProjectOutcomeShape[]
+  /** The problem tells of an event that is over, and says nothing about the present state of its project. */
+  isPast?: true
   /** Replaces the headline of the cluster. */
   headline?: string
 }
@@ -54,7 +65,7 @@ export interface NextStep {
 }
 
 /** Up to this many problems of a kind have rows of their own; more are folded into one row. */
-const rowsMax = 4
+export const rowsMax = 4
 
 /** @param collapsed makes one problem of all */
 export function collapseAbove<Item>(
@@ -64,6 +75,9 @@ export function collapseAbove<Item>(
 ): Problem[] {
   return items.length > rowsMax ? [{ ...collapsed(items), parts: () => items.map(each) }] : items.map(each)
 }
+
+/** The rows of the problem's table as sentences. */
+export const projectSentences = ({ projects = [] }: Problem): string[] => projects.map(outcomeSentence)
 
 export const downSites = (problems: readonly Problem[]): string[] =>
   problems

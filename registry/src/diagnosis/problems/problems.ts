@@ -2,7 +2,6 @@
 
 import type { ChangeTimes, ClusterState } from '../cluster-state.ts'
 import type { OwnFacts } from '../own-facts.ts'
-import { runningTakeovers } from '../projects/running-takeovers.ts'
 import { openCluster } from './access-problems.ts'
 import { backupProblems } from './backup-problems.ts'
 import { certificateProblems } from './certificate-problems.ts'
@@ -82,6 +81,6 @@ export function clusterProblems(state: ClusterState, times: ChangeTimes, now: nu
   problems.push(...missingNameProblems(state, problems), ...resourceProblems(state, problems))
   // A host that is cut off cannot tell what visitors see.
   if (uplink.length === 0 && state.isolation === undefined) problems.unshift(...siteProblems(state, problems))
-  const folded = foldedProblems(problems, state, runningTakeovers(state, times, now))
+  const folded = foldedProblems(problems, state, times, now)
   return [...folded.filter(({ tone }) => tone === 'bad'), ...folded.filter(({ tone }) => tone === 'warn')]
 }

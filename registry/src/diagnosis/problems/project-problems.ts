@@ -93,7 +93,7 @@ function faultProblem(service: ProjectService, services: readonly ProjectService
         phrase`To start it automatically, add ${code('restart: unless-stopped')} to the service. `,
       first.state === 'exited' &&
         !isNeeded &&
-        phrase`If you no longer need the container, remove it with ${code(`docker rm ${shellWord(first.name)}`)}, which keeps its named volumes and bind mounts.`,
+        phrase`If you no longer need the container, run ${code(`docker rm ${shellWord(first.name)}`)} on ${first.host}, which keeps its named volumes and bind mounts.`,
     ],
   }
 }
@@ -153,7 +153,7 @@ function outdatedHosts(state: ClusterState, services: readonly ProjectService[])
 }
 
 export const restoreAdvice = (host: NodeName): Phrase =>
-  phrase`Start ${host} again. If it has failed permanently, run ${code(`docker rollcall abandon ${host}`)}, which offers to restore its backups, and then run ${code('docker rollcall compose up -d')} (docs/guides/replace-host.md).`
+  phrase`Start ${host} again. If it has failed permanently, run ${code(`docker rollcall abandon ${host}`)}, which offers to restore its backups, and then run ${code('docker rollcall compose up -d')} in each project's directory (docs/guides/replace-host.md).`
 
 const namedMax = 12
 
@@ -170,10 +170,16 @@ export function lossText(hosts: readonly NodeName[], services: readonly ProjectS
   return [
     lost.length > 0 ? `No other host runs ${names(lost)}. ` : '',
     others.length > 0 ? `${names(others)} ${others.length === 1 ? 'is' : 'are'} still running on other hosts. ` : '',
-    affectedText(lost, services),
+    sideEffects(hosts, services),
   ]
     .join('')
     .trim()
+}
+
+/** The faults on other hosts that follow from the loss of these hosts. */
+export function sideEffects(hosts: readonly NodeName[], services: readonly ProjectService[]): string {
+  const lost = services.filter((each) => runsOn(each, hosts) && !isPresent(each))
+  return affectedText(lost, services).trim()
 }
 
 const many =

@@ -12,7 +12,7 @@ import { plainText, plainTitle } from '../plain-text.ts'
 import { projectServices } from '../projects/project-state.ts'
 import { refusalsIn } from '../projects/service-backups.ts'
 import { isKeptOut, withPoolProblems, withRefusalReason } from './pool-problems.ts'
-import type { Problem } from './problem.ts'
+import { type Problem, projectSentences } from './problem.ts'
 import { clusterProblems, ownProblems } from './problems.ts'
 import { faultId } from './project-problems.ts'
 
@@ -35,13 +35,14 @@ export function reportedProblems(api: ClusterApi, state: ClusterState, facts: Ow
   const speakers = speakersOf(state)
   const problems = api.poolState()
   const times = new ChangeTimes(api.view)
-  const problemsOf = (each: ClusterState) =>
-    clusterProblems(each, times, facts.clock.wall()).flatMap((problem) =>
-      reported(withRefusalReason(problem, problems)),
-    )
+  const problemsOf = (each: ClusterState): Problem[] =>
+    clusterProblems(each, times, facts.clock.wall()).map((problem) => withRefusalReason(problem, problems))
   const shared = sharedState(api, state)
-  const all = problemsOf(shared)
-  const unshared = shared === state ? [] : problemsOf(state).filter(({ id }) => !all.some((each) => each.id === id))
+  const sharedProblems = problemsOf(shared)
+  const all = sharedProblems.flatMap(reported)
+  const ofThisHost = shared === state ? [] : problemsOf(state).flatMap(reported)
+  const unshared = ofThisHost.filter(({ id }) => !all.some((each) => each.id === id))
+  const foldedIds = new Set(sharedProblems.flatMap(({ consequences = [] }) => consequences.map(({ id }) => id)))
   // An agent that has never found a cluster is being set up.
   const leaderless =
     state.servers.voters === 0 || isKeptOut(api, problems) ? [] : all.filter(({ id }) => id === leaderId)
@@ -55,7 +56,8 @@ export function reportedProblems(api: ClusterApi, state: ClusterState, facts: Ow
   return {
     // Agents find different faults in the pool, so the leader alone tells of them.
     cluster: [...all.filter(({ id }) => id !== leaderId), ...(isFirst ? pool.filter((each) => !isOwn(each)) : [])],
-    isCovered: (id) => (/^(name|datagrams|namesakes|datacenter)-/.test(id) ? !isFirst : isCovered(id)),
+    isCovered: (id) =>
+      /^(name|datagrams|namesakes|datacenter)-/.test(id) ? !isFirst : foldedIds.has(id) || isCovered(id),
     // A message about undelivered messages would only arrive when the problem is over.
     own: [
       ...ownProblems(name, { ...facts, undelivered: () => undefined }).flatMap(reported),
@@ -89,16 +91,22 @@ function speakersOf({ hosts }: ClusterState): string[] {
 
 const titleMax = 200
 const detailMax = 1_000
+const projectRowsMax = 12
 
-function reported({ id, continues = id, tone, title, detail, parts, consequences = [] }: Problem): ReportedProblem[] {
+function reported(problem: Problem): ReportedProblem[] {
+  const { id, continues = id, tone, title, detail, parts, alerts = [] } = problem
   if (parts !== undefined) return parts().flatMap(reported)
+  const text = plainText(detail).trim().slice(0, detailMax)
+  const rows = projectSentences(problem)
+  const shown = rows.length > projectRowsMax ? rows.slice(0, projectRowsMax - 1) : rows
+  const rest = shown.length < rows.length ? [`See the web UI for ${rows.length - shown.length} more projects.`] : []
   return [
-    ...consequences.flatMap(reported),
+    ...alerts.flatMap(reported),
     {
       id: continues,
       status: tone === 'bad' ? 'critical' : 'warning',
       title: plainTitle(title).slice(0, titleMax),
-      detail: plainText(detail).trim().slice(0, detailMax),
+      detail: [text, ...shown.map((row) => row.slice(0, titleMax)), ...rest].join('\n').trim(),
     },
   ]
 }

@@ -86,6 +86,13 @@ function problemOf(service: ProjectService, reports: readonly HostBackup[], now:
     id: `${kind}-${faultId(service)}`,
     ...{ topic: 'services', tone: 'bad', project, ...(name && { service: qualifiedName }) },
     lostHost: reports.every((each) => each.target === target) ? target : undefined,
+    ...(kind === 'upload' && {
+      sharedTitle: {
+        subject: qualifiedName,
+        one: `is not backed up to ${target}`,
+        many: `are not backed up to ${target}`,
+      },
+    }),
     title: `The ${kind === 'history' ? 'earlier backups' : 'backup'} of ${qualifiedName} ${fault}`,
     detail: [
       cause,

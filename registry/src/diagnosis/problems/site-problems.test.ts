@@ -128,7 +128,7 @@ describe('a site', () => {
   it('is at risk while a host without HTTPS can take the floating address', () => {
     const { reader, first } = blog(['golden', 'host2'], ['host2'])
     reader.register({ name: 'host2', services: [{ name: entryService, meta: { https: 'yes' } }] })
-    assertMentions(first(), 'Traefik on golden serves no HTTPS', 'golden$ scripts/join.sh --https')
+    assertMentions(first(), 'Traefik on golden serves no HTTPS', '$ docker rollcall init --https')
   })
 
   it('needs the tag traefik.enable', () =>

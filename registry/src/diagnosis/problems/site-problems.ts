@@ -10,6 +10,7 @@ import {
 } from '../../api/entry-point.ts'
 import type { Notice } from '../../api/notices.ts'
 import { count, shortened } from '../../lib/counts.ts'
+import { shellWord } from '../../lib/shell-word.ts'
 import type { ClusterState, HostState } from '../cluster-state.ts'
 import { address, hostAddress, serviceAddress } from '../links.ts'
 import { code, type Phrase, phrase } from '../phrase.ts'
@@ -62,12 +63,12 @@ function entryFaultOf(state: ClusterState, proxies: readonly HostState[]): Expla
   const stopped = all.filter(({ isSilent }) => !isSilent)
   if (proxies.length === 0 && stopped[0] !== undefined)
     return {
-      detail: phrase`Traefik does not respond on ${hostNames(stopped)}. See ${code(`docker logs ${proxyContainer}`)}, then start Traefik again.`,
+      detail: phrase`Traefik does not respond on ${hostNames(stopped)}. See ${code(`docker logs ${proxyContainer}`)} there, then start Traefik again.`,
       next: stepOn(stopped[0], `docker restart ${proxyContainer}`),
     }
   if (proxies.length === 0)
     return {
-      detail: phrase`Traefik runs only on ${hostNames(all)}, which ${all.length === 1 ? 'is' : 'are'} unreachable. Start ${first.node.name} again, or run ${code('scripts/join.sh --with traefik --https EMAIL')} on another host and point the domain to that host.`,
+      detail: phrase`Traefik runs only on ${hostNames(all)}, which ${all.length === 1 ? 'is' : 'are'} unreachable. Start ${first.node.name} again, or run ${code('docker rollcall init --https EMAIL USER@HOST')} for another host and point the domain to that host.`,
       next: hostStep(first, 'View host'),
     }
   const standby = proxies.find(floatingAddressOf)
@@ -109,7 +110,7 @@ function outageOf(
       ...cause,
       since: notice?.since,
       detail: [symptom, ' ', cause.detail],
-      brief: [symptom, cause.brief],
+      sharedTitle: { subject: name, one: 'is down', many: 'are down' },
     }
   return {
     ...{ ...about, since: notice.since, title: `${name} fails through the proxy on ${hostNames(failing)}` },
@@ -141,7 +142,7 @@ function causeOf({ backends, services }: Site, state: ClusterState, others: read
         : restoreAdvice(host.node.name)
     const detail = phrase`${host.node.name} is unreachable, and no other host runs ${shortened(lost) || service}. ${advice}`
     const isAdvised = isTakenOver(host, state) || hasLostDeployedService(host, state)
-    return { detail, next: hostStep(host, 'View host'), lostHost: host.node.name, brief: !isAdvised && [' ', advice] }
+    return { detail, next: hostStep(host, 'View host'), lostHost: host.node.name, brief: !isAdvised && advice }
   }
   const lostHost = projectServices(state.projects).find(
     ({ project, ownership }) => projects.includes(project) && ownership?.isStarting,
@@ -152,7 +153,7 @@ function causeOf({ backends, services }: Site, state: ClusterState, others: read
   if (cause !== undefined) return { detail: phrase`${cause.title}.`, next: cause.next, lostHost }
   const command = projects[0]
     ? `docker rollcall compose -p ${projects[0]} logs --tail 20`
-    : `registry status ${service}`
+    : `registry services ${shellWord(service)}`
   return {
     detail: "See the logs of the site's containers.",
     lostHost,
@@ -177,12 +178,12 @@ function certificateProblem(site: Site, proxies: readonly HostState[]): Problem 
   if (facts[retriedOrderFact])
     return {
       ...problem,
-      detail: phrase`Browsers require the certificate. Point the domain to an entry host, and open port 80 of every entry host. The certificate then arrives within five minutes. If it does not, Traefik's log has the reason, and ${code(`docker restart ${entryService}`)} orders the certificate again at once.`,
+      detail: phrase`Browsers require the certificate. Point the domain to an entry host, and open port 80 of every entry host. The certificate then arrives within five minutes. If it does not, Traefik's log has the reason, and ${code(`docker restart ${entryService}`)} on ${first.node.name} orders the certificate again at once.`,
       next: stepOn(first, `docker logs --tail 20 ${proxyContainer}`),
     }
   return {
     ...problem,
-    detail: phrase`Traefik cannot obtain or renew the certificate, which browsers require. Check that the domain leads to a proxy, and that port 80 of every proxy is reachable from the other hosts. ${code(`docker logs ${proxyContainer}`)} has the reason. Traefik orders the certificate again when it restarts.`,
+    detail: phrase`Traefik cannot obtain or renew the certificate, which browsers require. Check that the domain leads to a proxy, and that port 80 of every proxy is reachable from the other hosts. ${code(`docker logs ${proxyContainer}`)} on ${first.node.name} has the reason. Traefik orders the certificate again when it restarts.`,
     next: stepOn(first, `docker restart ${proxyContainer}`),
   }
 }
@@ -216,7 +217,10 @@ function missingHttps(proxies: readonly HostState[]): Problem[] {
       title: `Traefik on ${hostNames(plain)} serves no HTTPS`,
       detail:
         'The other entry hosts serve HTTPS. The sites are down while their address leads to a host without HTTPS.',
-      next: stepOn(plain[0], 'scripts/join.sh --https EMAIL'),
+      next: {
+        ...{ address: hostAddress(plain[0].node.name), label: 'View host' },
+        command: 'docker rollcall init --https EMAIL USER@HOST...',
+      },
     },
   ]
 }
@@ -229,7 +233,7 @@ function hookProblem(host: HostState): Problem[] {
     {
       ...{ id: `entry-hook/${hostAddress(name)}`, topic: 'services', tone: 'bad', host: name, since: notice.since },
       title: `The entry hook fails on ${name}`,
-      detail: phrase`The hook ${notice.reason}, so the address of the sites may lead to a failed host. Correct the hook, then run ${code('scripts/join.sh --entry-hook FILE')} on each entry host.`,
+      detail: phrase`The hook ${notice.reason}, so the address of the sites may lead to a failed host. Correct the hook, then run ${code('docker rollcall init --entry-hook FILE USER@HOST...')} with all entry hosts.`,
       next: stepOn(host, 'docker logs --tail 20 rollcall-entry'),
     },
   ]

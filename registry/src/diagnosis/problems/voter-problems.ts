@@ -22,6 +22,7 @@ export function voterProblems(state: ClusterState): Problem[] {
       lostHost: away[0],
       title: `Nothing fails over until ${away.join(' or ')} is back or replaced`,
       brief: protection,
+      hasOwnAlert: true,
       detail: phrase`Only ${String(answering)} of ${String(voters)} voters are running, so the standbys are disarmed. ${protection}`,
       next: { address: 'cluster', label: 'View servers', command: 'docker rollcall hosts' },
     },

@@ -1,6 +1,6 @@
 /** The condition of one container of a multi-host project, in one word and as text. */
 
-import type { Mount, ReportedContainer } from '../../api/container-reports.ts'
+import { loopbackPrefix, type Mount, type ReportedContainer } from '../../api/container-reports.ts'
 import { isNeverData } from '../../api/data-paths.ts'
 import type { NodeName } from '../../model.ts'
 
@@ -49,6 +49,10 @@ export const isActive = (container: ContainerState): boolean =>
 
 export const isEntryPoint = ({ ports, urls }: ReportedContainer): boolean =>
   urls.length > 0 || ports.some((port) => port.includes('->'))
+
+/** Other machines connect to the container through its host's address. */
+export const isExposed = ({ ports, urls }: ReportedContainer): boolean =>
+  urls.length > 0 || ports.some((port) => port.includes('->') && !port.startsWith(loopbackPrefix))
 
 export const isData = ({ type, source, isWritable }: Mount): boolean =>
   isWritable && (type === 'volume' || (type === 'bind' && !isNeverData(source)))

@@ -47,10 +47,7 @@ async function blog() {
     backupOf: (name: string) => sites.status().Overview!.Backups.find(({ Service }) => Service === `blog-${name}`)!,
     /** The health check of web queries the database. */
     loseOwner() {
-      sites.fail('host3')
-      const event = { id: 1, index: 1, kind: 'member-failed', node: 'host3', at: now - 30_000 }
-      const value = [{ ...sites.api.view.clusterEvents().value[Symbol.iterator]().next().value, ...event }]
-      Object.assign(sites.node.store, { clusterEvents: () => ({ value }) })
+      sites.failAt('host3', now - 30_000)
       for (const host of ['host1', 'host2']) {
         const urls = ['https://blog.example.com']
         sites.run(host, 'blog', 'web', { urls, dependencies: needs('db'), health: 'unhealthy' })
@@ -128,7 +125,7 @@ describe('the status of a unit', () => {
     assertMentions(await sites.read(''), status.Headline, 'docker rollcall failover blog')
     matchSnapshot([status.Headline, ...overviewLines(status), ...problems()])
     const { cluster } = reportedProblems(sites.api, completed(clusterStateSteps(sites.api)), sites.node.options)
-    assert.deepEqual(cluster.map(({ id }) => id).sort(), ['silent/hosts/host3', 'site/blog.example.com'])
+    assert.deepEqual(cluster.map(({ id }) => id).sort(), ['silent/hosts/host3'])
   })
 
   it('advises the takeover of the data, even if a service that waits for the data will return later', async () => {

@@ -37,7 +37,7 @@ export function projectShape(project: ProjectState, problems: readonly Problem[]
   const basic = hosts.filter(({ report }) => report === 'basic').map((host) => host.name)
   const upgradeNote = `Health, exit codes, images and mounts on ${shortened(basic)} are not known. Upgrade all hosts, then run "registry operator levels -raise": they need data format level ${containerReportsFormat}.`
   const status = worst(Services)
-  const [other] = status === 'passing' || status === '' ? problems : []
+  const [other] = status === 'passing' || status === '' ? problems.flatMap(presentFaults(project)) : []
   return {
     Name: name,
     Status: other === undefined ? status : other.tone === 'bad' ? 'critical' : 'warning',
@@ -49,12 +49,21 @@ export function projectShape(project: ProjectState, problems: readonly Problem[]
   }
 }
 
+/** A project that runs has no fault because of a takeover that is over, or because of a lost host whose problem lists the project. */
+const presentFaults =
+  (project: ProjectState) =>
+  (problem: Problem): Problem[] => {
+    const { isPast, consequences } = problem
+    if (consequences === undefined) return isPast ? [] : [problem]
+    return problemsOf(project, consequences).filter(({ tone }) => tone === 'bad')
+  }
+
 /** The problems of a project, of its registered services, and of the hosts on which its containers are unknown. */
 export function problemsOf({ name, services }: ProjectState, all: readonly Problem[]): Problem[] {
   const registered = new Set(services.map(({ qualifiedName }) => catalogSpelling(qualifiedName)))
   const unknown = services.flatMap(({ containers }) => containers.filter(({ condition }) => condition === 'unknown'))
-  const concerns = ({ project, affectedProjects, service, host, consequences = [] }: Problem): boolean => {
-    if (consequences.flatMap((each) => each.parts?.() ?? each).some(concerns)) return true
+  const concerns = ({ project, affectedProjects, service, host, projects, consequences = [] }: Problem): boolean => {
+    if (consequences.some(concerns) || projects?.some(({ Name }) => Name === name)) return true
     if (affectedProjects !== undefined) return affectedProjects.includes(name)
     if (project !== undefined) return project === name
     return service === undefined ? unknown.some((each) => each.host === host) : registered.has(service)

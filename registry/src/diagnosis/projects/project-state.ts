@@ -25,6 +25,8 @@ export interface ProjectState {
   name: string
   hosts: { name: NodeName; report: ProjectHostShape['Report'] }[]
   services: ProjectService[]
+  /** Also has the containers that a takeover or a restore has replaced, and the containers of abandoned hosts. */
+  containerIds: string[]
   notes: string[]
   /** The newest entry of the project's history. */
   lastCommand?: DeploymentShape | undefined
@@ -102,6 +104,10 @@ export function* projectStateSteps(
       project === container.project && service === container.service && !isOneOff
     return !isStarting || all.some(({ name, containers }) => name === owner && containers.some(isSuccessor))
   }
+  const reported = Map.groupBy(
+    reports.flatMap(({ containers }) => containers),
+    ({ project }) => project,
+  )
   const states: ProjectState[] = []
   for (const name of [...new Set(all.flatMap(({ projects }) => projects))].sort(collator.compare)) {
     const members = all.filter(({ projects }) => projects.includes(name))
@@ -122,6 +128,7 @@ export function* projectStateSteps(
         yield* servicesOf(containers, backups, ownershipOf),
         commands.some(({ Action, Result }) => Action === 'move' && Result === 'running'),
       ),
+      containerIds: [...containers, ...(reported.get(name) ?? [])].map(({ id }) => id),
       lastCommand: commands[0],
       notes: setupNotes(listing, hidesHosts),
     })

@@ -8,6 +8,9 @@ import { sourceHost, successorOf } from './expected-takeovers.ts'
 import { takeoverTimes, unitOperands, withMergedUnits } from './failover-units.ts'
 import { type ProjectService, projectServices } from './project-state.ts'
 
+/** The expected time of a start is a guess, and several starts on one host slow each other down. */
+const tolerance: Millis = 60_000
+
 /** One entry for each project and former owner, the longest takeover first. @param now wall clock */
 export function runningTakeovers(state: ClusterState, times: ChangeTimes, now: Millis): TakeoverShape[] {
   const units = withMergedUnits(projectServices(state.projects))
@@ -20,14 +23,31 @@ export function runningTakeovers(state: ClusterState, times: ChangeTimes, now: M
     // A single service may wait for the data, so its own takeover would not shorten the outage.
     const advised = waiting.find((each) => each.unit.ownership?.isDataUnit) ?? waiting[0]
     const subject = group.length === 1 ? unit.qualifiedName : unit.project
-    const outlook =
-      remaining > 0 ? `and should run again in ${approximateTime(remaining)}` : 'which takes longer than expected'
+    const isLate = remaining < -tolerance
+    const outlook = isLate
+      ? 'which takes longer than expected'
+      : `and should run again ${remaining > 0 ? `in ${approximateTime(remaining)}` : 'shortly'}`
     return {
       ...{ Project: unit.project, From: from, To, RemainingSeconds: Math.max(0, Math.ceil(remaining / 1000)) },
+      ...(isLate && { Late: true }),
       Text: plainText(`${subject} is failing over from ${from} to ${shortened(To)}, ${outlook}`),
       Command: advised ? plainText(`docker rollcall failover ${unitOperands(advised.unit)}`) : '',
     }
   })
+}
+
+/** The state of a takeover in a few words. */
+export function takeoverOutlook({ Late, RemainingSeconds }: TakeoverShape): string {
+  if (Late) return 'which takes longer than expected'
+  return RemainingSeconds > 0 ? `${approximateTime(RemainingSeconds * 1000)} left` : 'almost done'
+}
+
+/** @param takeovers from one host, the longest first */
+export function takeoverHeadline(takeovers: readonly TakeoverShape[]): string {
+  const longest = takeovers[0] as TakeoverShape
+  if (takeovers.length === 1) return longest.Text
+  const outlook = takeoverOutlook(takeovers.find(({ Late }) => Late) ?? longest)
+  return plainText(`${takeovers.length} projects are failing over from ${longest.From}, ${outlook}`)
 }
 
 interface Progress {

@@ -3,19 +3,22 @@ import { print } from 'registrator/print'
 import type { Client } from 'registry/client'
 import { oneLine, withEscapedControls } from 'registry/one-line'
 import { projectOverview, recoveryPromise } from 'registry/overview'
-import { overviewLines } from 'registry/overview-text'
-import { problemText } from 'registry/problem-text'
+import { overviewLines, projectCells, projectHeads } from 'registry/overview-text'
+import { wrappedProblem } from 'registry/problem-text'
 import type { Cluster } from '../../engine/cluster.ts'
 import { messageOf, PluginError } from '../../model/errors.ts'
 import { resourcesOf } from '../../resources/resources.ts'
 import { tokenAdvice } from '../access/deploy-token.ts'
 import { parseOperands, UsageError } from '../command-line.ts'
+import { withLaptopStep } from '../warnings/laptop-steps.ts'
 import { statusWarnings } from '../warnings/status-warnings.ts'
 import { type DataWarning, dataWarnings } from './data-warnings.ts'
 import { table } from './tables.ts'
 
 type ClusterStatus = Awaited<ReturnType<Client['operator']['status']>>
 type Project = Awaited<ReturnType<Client['operator']['projects']>>['value'][number]
+
+const width = 100
 
 /** Exits with status 3 if there is a problem, because 2 means a usage error. */
 export async function status(
@@ -37,12 +40,14 @@ export async function status(
   if (cluster.ResultsFilteredByACLs && cluster.Services.length === 0 && projects.length === 0)
     throw new PluginError(403, `the token may not read any service. ${tokenAdvice}`)
   const project = name === undefined ? undefined : projectNamed(projects, name)
-  const report = reportOf(cluster, projects, project)
+  const forLaptop = withLaptopStep({ agent: cluster.Agent, project: name })
+  const found = reportOf(cluster, projects, project)
+  const report = { ...found, Problems: found.Problems.map(forLaptop) }
   const DataWarnings = await dataWarnings(resources, projects, name).catch((error): DataWarning[] => {
     log(`Warning: cannot look for data that was left behind or has no backup: ${oneLine(messageOf(error))}`)
     return []
   })
-  const Warnings = await statusWarnings(opened, cluster.Warnings ?? [], { projects, project })
+  const Warnings = (await statusWarnings(opened, cluster.Warnings ?? [], { projects, project })).map(forLaptop)
   const warnings = { ...(Warnings.length > 0 && { Warnings }), ...(DataWarnings.length > 0 && { DataWarnings }) }
   const Recovery = report.Overview && recoveryPromise(report.Overview)
   if (format === 'json') print(withEscapedControls(JSON.stringify({ ...report, Recovery, ...warnings }, null, 2)))
@@ -52,10 +57,10 @@ export async function status(
       report.Projects.length > 0 && report.Overview === undefined
         ? ['To see the sites, the effect of a lost host and the backups, run "docker rollcall host upgrade".']
         : overviewLines(cluster, { project: name }),
-      (project ? serviceTable(project) : projectTable(report.Projects)).split('\n'),
+      (project ? serviceTable(project) : projectTable(report)).split('\n'),
       DataWarnings.map(({ Project, Text }) => `Warning: in ${Project}, ${Text}`),
-      ...Warnings.map((warning) => problemText({ ...warning, Title: `Warning: ${warning.Title}` })),
-      ...report.Problems.map(problemText),
+      ...Warnings.map((warning) => wrappedProblem({ ...warning, Title: `Warning: ${warning.Title}` }, width)),
+      ...report.Problems.map((problem) => wrappedProblem(problem, width)),
     ]
     print(paragraphs.flatMap((lines) => lines.map(oneLine).join('\n') || []).join('\n\n'))
   }
@@ -95,9 +100,12 @@ function reportOf(cluster: ClusterStatus, Projects: Project[], project: Project 
 
 const noProjects = 'The cluster reports no projects. To deploy a project, run "docker rollcall compose up -d".'
 
-function projectTable(projects: readonly Project[]): string {
-  if (projects.length === 0) return noProjects
-  const rows = projects.map(({ Name, Hosts, Summary }) => [Name, Hosts.map((host) => host.Name).join(', '), Summary])
+function projectTable({ Projects, Overview, Time }: StatusReport): string {
+  if (Projects.length === 0) return noProjects
+  const lines = Overview?.Projects?.map((each) => projectCells(each, Time))
+  if (lines) return table([projectHeads.map((head) => head.toUpperCase()), ...lines])
+  // Agents of former releases have only a summary of each project.
+  const rows = Projects.map(({ Name, Hosts, Summary }) => [Name, Hosts.map((host) => host.Name).join(', '), Summary])
   return table([['PROJECT', 'HOSTS', 'STATE'], ...rows])
 }
 

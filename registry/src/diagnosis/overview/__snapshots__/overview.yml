@@ -20,7 +20,9 @@ the answers of the overview account for a single proxy:
     - "           https://wiki.example.com: up, checked through 1 proxy"
     - Host loss  Would not survive the loss of host1
     - "           Without host1, Traefik will run on no host."
-    - '           Run "scripts/join.sh --with traefik" on a second host.'
+    - '           To run Traefik on more hosts, run "docker rollcall init'
+    - '             --floating-ip ADDRESS USER@HOST...", or use --entry-hook or'
+    - "             --load-balancer."
 the answers of the overview account for no proxy:
   - - Sites      Both sites are unchecked
     - "           https://blog.example.com: not checked, because no host runs"
@@ -36,8 +38,8 @@ the answers of the overview account for no floating address:
   - - Host loss  Might not survive the loss of any one host
     - "           Without host1, host2 or host3, Traefik will be reachable only at"
     - "             the addresses of other hosts."
-    - "           Unless you have a load balancer, give each host with Traefik a"
-    - "             working --floating-ip or --entry-hook."
+    - '           Unless you have a load balancer, run "docker rollcall init'
+    - '             USER@HOST..." with a working --floating-ip or --entry-hook.'
 the answers of the overview account for a dead proxy whose address does not move:
   - - Sites      Both sites are degraded
     - "           https://blog.example.com: degraded; no response at the address of"
@@ -47,16 +49,16 @@ the answers of the overview account for a dead proxy whose address does not move
     - Host loss  Might not survive the loss of any one host
     - "           Without host1, host2 or host3, Traefik will be reachable only at"
     - "             the addresses of other hosts."
-    - "           Unless you have a load balancer, give each host with Traefik a"
-    - "             working --floating-ip or --entry-hook."
+    - '           Unless you have a load balancer, run "docker rollcall init'
+    - '             USER@HOST..." with a working --floating-ip or --entry-hook.'
 the answers of the overview account for a stopped keepalived:
   - - "           https://blog.example.com: up, checked through 2 proxies"
     - "           https://wiki.example.com: up, checked through 2 proxies"
     - Host loss  Might not survive the loss of host1
     - "           Without host1, Traefik will be reachable only at the addresses of"
     - "             other hosts."
-    - "           Unless you have a load balancer, give each host with Traefik a"
-    - "             working --floating-ip or --entry-hook."
+    - '           Unless you have a load balancer, run "docker rollcall init'
+    - '             USER@HOST..." with a working --floating-ip or --entry-hook.'
 the answers of the overview account for a proxy without HTTPS:
   - - Sites      Both sites are degraded
     - "           https://blog.example.com: degraded; the address may lead to the"
@@ -86,7 +88,9 @@ the answers of the overview account for a stopped site checker:
     - "             does not report"
     - Host loss  Would not survive the loss of host1
     - "           Without host1, Traefik will run on no host."
-    - '           Run "scripts/join.sh --with traefik" on a second host.'
+    - '           To run Traefik on more hosts, run "docker rollcall init'
+    - '             --floating-ip ADDRESS USER@HOST...", or use --entry-hook or'
+    - "             --load-balancer."
 the answers of the overview account for a site without a check:
   - - Sites      1 of 2 sites is unchecked
     - "           https://wiki.example.com: not checked, because the check is"
@@ -177,20 +181,17 @@ the answers of the overview account for no first backup:
     - Backups    1 service has no backup
     - "           blog-db: waiting for the first backup"
 the answers of the overview account for a lost standby:
-  - - To take over at once, run "docker rollcall failover blog worker".
-    - ""
-    - Sites      1 of 2 sites is degraded
+  - - Sites      1 of 2 sites is degraded
     - "           https://blog.example.com: degraded; blog-worker is unavailable"
     - "           https://wiki.example.com: up, checked through 2 proxies"
     - Host loss  A takeover is in progress
     - Backups    1 backup needs attention
     - "           blog-db: 2 minutes ago, unreachable on host2"
 the answers of the overview account for a service outside projects:
-  - - '           For 1 service outside projects, run "registry what-if".'
+  - - '           For 1 service outside projects, run "registry what-if" on any'
+    - "             host."
 the answers of the overview account for a lost owner:
-  - - To take over at once, run "docker rollcall failover blog db".
-    - ""
-    - Sites      1 of 2 sites is degraded
+  - - Sites      1 of 2 sites is degraded
     - "           https://blog.example.com: degraded; blog-db is unavailable"
     - "           https://wiki.example.com: up, checked through 2 proxies"
     - Host loss  A takeover is in progress
@@ -202,7 +203,8 @@ the answers of the overview account for a lost host without a standby:
     - "           Without host3, blog-db will be down (the standby host2 is not"
     - "             armed)."
 the answers of the overview account for a lost spare host:
-  - - Host loss  Recovers from the loss of another host in about 3 minutes, and may lose 5 minutes of writes
+  - - Host loss  Recovers from the loss of another host in about 3 minutes, and may lose 5 minutes of
+    - "           writes"
 the answers of the overview account for a running takeover:
   - - Sites      1 of 2 sites is degraded
     - "           https://blog.example.com: degraded; blog-db is unavailable"
@@ -221,5 +223,5 @@ the answers of the overview account for a single relay:
   - - Host loss  Would not survive the loss of host1
     - "           Without host1, the private network will have no relay."
 a site that is down during a failover is explained by the takeover, and the host is to be abandoned only if no standby takes over:
-  - - Traefik still runs on host1 and host2. No other host runs blog-db. blog-web is still running on other hosts. The cluster still has a quorum (2 of 3 servers) and cannot tolerate another failure. blog.example.com is down. The site responds with status 502. blog-db is failing over from host3 to host2, and should run again in about 3 minutes. Wait, or run docker rollcall failover blog db.
-    - Traefik still runs on host1 and host2. No other host runs blog-db. blog-web is still running on other hosts. The cluster still has a quorum (2 of 3 servers) and cannot tolerate another failure. blog.example.com is down. The site responds with status 502. blog-db is failing over from host3 to host2, and should run again in about 10 seconds.
+  - - "Traefik still runs on host1 and host2. The cluster still has a quorum (2 of 3 servers) and cannot tolerate another failure. blog.example.com is down. Wait, or take over at once with docker rollcall failover blog db. blog: failing over to host2, about 3 minutes left."
+    - "Traefik still runs on host1 and host2. The cluster still has a quorum (2 of 3 servers) and cannot tolerate another failure. blog.example.com is down. blog: failing over to host2, about 10 seconds left."

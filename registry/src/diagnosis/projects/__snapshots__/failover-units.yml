@@ -19,8 +19,6 @@ the status of a unit has one problem for a missing standby, and one for failed b
     - blog has no standby. No other host is suitable. If host3 fails, no other host starts the services with data. $ docker rollcall protect blog
 the status of a unit leads with the takeover, its remaining time and its command, and has one problem:
   - - blog is failing over from host3 to host2, and should run again in about 40 seconds
-    - To take over at once, run "docker rollcall failover blog".
-    - ""
     - Sites      1 of 2 sites is down
     - "           https://blog.example.com: down; blog-app, blog-db, blog-mail and"
     - "             blog-web are unavailable"
@@ -31,15 +29,15 @@ the status of a unit leads with the takeover, its remaining time and its command
     - "           blog-db: 1 minute ago, stored on host2"
     - "           blog-mail: 1 minute ago, stored on host2"
     - "           blog-tool: 1 minute ago, stored on host2"
-    - host3 is unreachable (for 30 seconds). Traefik still runs on host1 and host2. No other host runs blog-app, blog-db and blog-mail. blog-web is still running on other hosts. Probably as a result, blog-web-host1 on host1 is unhealthy and blog-web-host2 on host2 is unhealthy. The cluster still has a quorum (2 of 3 servers) and cannot tolerate another failure. blog.example.com is down. The site responds with status 502. blog is failing over from host3 to host2, and should run again in about 40 seconds. Wait, or run docker rollcall failover blog. $ docker rollcall failover blog
+    - "host3 is unreachable (for 30 seconds). Traefik still runs on host1 and host2. Probably as a result, blog-web-host1 on host1 is unhealthy and blog-web-host2 on host2 is unhealthy. The cluster still has a quorum (2 of 3 servers) and cannot tolerate another failure. blog.example.com is down. Wait, or take over at once with docker rollcall failover blog. blog: failing over to host2, about 40 seconds left. $ docker rollcall failover blog"
 the status of a unit has one problem while the members start, after the loss of a host:
   - - blog is failing over from host3 to host2, and should run again in about 10 seconds
-    - host3 is unreachable (for 30 seconds). Traefik still runs on host1 and host2. No other host runs blog-app. blog-web is still running on other hosts. The cluster still has a quorum (2 of 3 servers) and cannot tolerate another failure. blog.example.com is down. The site responds with status 502. blog is failing over from host3 to host2, and should run again in about 10 seconds. $ registry projects blog
+    - "host3 is unreachable (for 30 seconds). Traefik still runs on host1 and host2. The cluster still has a quorum (2 of 3 servers) and cannot tolerate another failure. blog.example.com is down. blog: failing over to host2, about 10 seconds left. $ registry projects blog"
 the status of a unit has one problem while the members start, in a handover:
   - - blog is failing over from host3 to host2, and should run again in about 10 seconds
-    - Services are leaving host3. The containers are starting on their new host. blog is failing over from host3 to host2, and should run again in about 10 seconds. $ registry projects blog
+    - "Services are leaving host3. The containers are starting on their new host. blog: failing over to host2, about 10 seconds left. $ registry projects blog"
 the status of a unit has one problem after the takeover, ignores former hosts, and names the members in the history:
-  - - host3 is unreachable (for 0 seconds). Traefik still runs on host1 and host2. blog-web is still running on other hosts. The cluster still has a quorum (2 of 3 servers) and cannot tolerate another failure. blog has failed over from host3 to host2. The writes of up to 9 seconds were lost. $ ping 10.0.0.9
+  - - "host3 is unreachable (for 0 seconds). Traefik still runs on host1 and host2. The cluster still has a quorum (2 of 3 servers) and cannot tolerate another failure. If host3 will not return, run docker rollcall host replace host3 USER@NEW. blog: failed over to host2; lost writes: up to 9 seconds. $ ping 10.0.0.9"
 the status of a unit has a problem if the only backup is on the new owner:
   - - The only backup of blog is on host2, which also has the data. The last backup was 1 minute ago. If host2 fails, the data and the backup are lost together. $ docker rollcall protect blog
 the status of a unit has a problem, and blames no label, if the owner reports no backup:

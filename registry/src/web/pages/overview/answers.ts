@@ -29,7 +29,7 @@ interface Row extends Answer {
 const rowsMax = 4
 
 export function answers(overview: OverviewShape): Html {
-  const { Sites, Backups, Uncertainty, Takeovers = [] } = overview
+  const { Sites, Backups, Uncertainty } = overview
   const sites = Sites.map((site) => ({
     ...site,
     id: site.Name,
@@ -53,17 +53,14 @@ export function answers(overview: OverviewShape): Html {
     ...{ value: ago(backup.At), notes: [capitalized(backup.Text)] },
   }))
   const siteHint = sites.length === 0 && Uncertainty === '' ? ['No service has a Traefik label with a Host rule'] : []
-  const commands = Takeovers.map(
-    ({ Command }) => Command && html`<p>To take over at once, run <code>${Command}</code>.</p>`,
-  )
-  return html`${commands}<div class="answers">
+  return html`<div class="answers">
 ${section('sites', 'Sites', sitesAnswer(overview), sites, siteHint)}
 ${section('host-loss', 'If a host fails', survivalAnswer(overview), losses, [...sharedNote, ...survivalCaveats(overview)])}
 ${section('backups', 'Backups', backupsAnswer(overview), backups, [])}
 </div>`
 }
 
-function ago(text = ''): Content {
+export function ago(text = ''): Content {
   const at = parseRfc3339(text)
   return at !== undefined && time(at, 'ago')
 }

@@ -21,6 +21,7 @@ import { answers } from './answers.ts'
 import { firstSteps } from './first-steps.ts'
 import { hostMap } from './host-map.ts'
 import { projectGrid } from './project-grid.ts'
+import { projectLines } from './project-lines.ts'
 
 export const overviewPage: PageDefinition = { path: '', section: 'Overview', render: overview }
 
@@ -43,6 +44,7 @@ async function overview({ view, api, access, services, timeZone, inSlices }: Pag
 ${facts && answers(facts)}
 ${problemList([...problems, ...exposureWarnings(api, state)])}
 ${isEmpty && access.extent === 'everything' && firstSteps(state, api)}
+${facts?.Projects && projectLines(facts.Projects)}
 ${facts ? projectGrid(state, projects, facts, times) : html`<h2>Instances by host</h2>${hostMap(state, times)}`}
 ${others.length > 0 && html`<h2>Other services by host</h2>${hostMap({ ...state, hosts: others }, times)}`}
 <h2>Recent events</h2><div class="log">${eventDays(latest, { zone: new TimeZone(timeZone), tokenLink: tokenLinks({ access, view }), heading: 'h3' })}</div>

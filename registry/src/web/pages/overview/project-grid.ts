@@ -1,8 +1,7 @@
 /** Projects by host: a column for each host, also while it is unreachable, and a row for each service. */
 import { lossAnswer, type OverviewShape, survivalAdvice } from '../../../api/overview.ts'
-import type { ProjectServiceShape, ProjectStatus } from '../../../api/project-shapes.ts'
+import type { ProjectServiceShape } from '../../../api/project-shapes.ts'
 import type { ChangeTimes, ClusterState } from '../../../diagnosis/cluster-state.ts'
-import type { Tone } from '../../../diagnosis/health.ts'
 import { hostLink, projectAddress } from '../../../diagnosis/links.ts'
 import { entryHosts } from '../../../diagnosis/sites.ts'
 import { count } from '../../../lib/counts.ts'
@@ -11,13 +10,11 @@ import type { ProjectView } from '../projects/project-view.ts'
 import { statusMark } from '../projects/status-marks.ts'
 import { type Column, legend, proxyCell, serviceCell } from './grid-cells.ts'
 import { hostCaption, pathLine } from './host-map.ts'
-import { chosen } from './urgency.ts'
+import { chosen, urgency } from './urgency.ts'
 
 const shownMax = { projects: 12, services: 12, hosts: 20 }
 /** With more hosts, cells have only their marks. */
 const wordedMax = 5
-
-const urgency = (status: ProjectStatus | ''): Tone => (status === 'passing' || status === '' ? 'good' : 'bad')
 
 export function projectGrid(
   state: ClusterState,

@@ -1,4 +1,5 @@
 /** Chooses what the overview shows where there is no room for everything. */
+import type { ProjectStatus } from '../../../api/project-shapes.ts'
 import type { Tone } from '../../../diagnosis/health.ts'
 
 /** Up to `max` items, in their order: the unhealthy ones are chosen first, then the first of the others. */
@@ -13,3 +14,5 @@ export function chosen<Item>(items: readonly Item[], max: number, toneOf: (item:
 export function worst(tones: readonly Tone[]): Tone {
   return tones.includes('bad') ? 'bad' : tones.includes('warn') ? 'warn' : 'good'
 }
+
+export const urgency = (status: ProjectStatus | ''): Tone => (status === 'passing' || status === '' ? 'good' : 'bad')

@@ -106,7 +106,8 @@ page of a project keeps an unreachable host in its place, with the last report o
     - blog.example.com
     - ✕
     - host3 is unreachable (since 1970-01-01 00:00:00 UTC)
-    - No other host runs blog-db. blog-web is still running on other hosts.
+    - Project State
+    - blog blog-db is down
     - What to do
     - All services
     - "? db unknown"
@@ -162,6 +163,9 @@ projects on other pages lead the overview, which shows each container once and l
     - blog-db is down
     - blog-db-1 on host3 was killed (at 2026-01-31 03:00:00 UTC). web depends on db.
     - View project
+    - Projects
+    - Project State Host Standby Possible loss Newest backup
+    - blog ✕ down host3 +2 – all data none
     - Projects by host
     - Service golden leader host1 host2 host3
     - blog ✕ db is down

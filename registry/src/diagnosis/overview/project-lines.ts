@@ -1,0 +1,81 @@
+/** One line for each project: its state, its hosts and standbys, the writes that the loss of a host may cost, and its newest backup. */
+import {
+  type Answer,
+  type OverviewShape,
+  type ProjectLineShape,
+  possibleLossText,
+  projectOverview,
+} from '../../api/overview.ts'
+import type { NodeName } from '../../model.ts'
+import { plainText } from '../plain-text.ts'
+import { isRecovering, isServing } from '../projects/container-conditions.ts'
+import { isPresent, type ProjectService, type ProjectState, runsOn } from '../projects/project-state.ts'
+import { splitData } from '../projects/service-faults.ts'
+
+/** @param silent the unreachable hosts */
+export function projectLine(project: ProjectState, all: OverviewShape, silent: readonly NodeName[]): ProjectLineShape {
+  const overview = projectOverview(all, project.name)
+  // The host of the data matters most, so it comes first.
+  const services = project.services.toSorted((one, other) => rank(other) - rank(one))
+  const ownerships = services.flatMap(({ ownership }) => ownership ?? [])
+  const standbys = ownerships.map(({ standby }) => plainText(standby)).filter((name) => name !== '')
+  return {
+    Name: project.name,
+    ...stateOf(project, overview, silent),
+    Hosts: hostsOf(services),
+    Standbys: [...new Set(standbys)],
+    StandbysReady: ownerships.every(
+      ({ isArmed, reason, standby }) => isArmed && reason === '' && !silent.includes(standby),
+    ),
+    PossibleLoss: possibleLoss(overview, ownerships.length > 0),
+    BackupAt: overview.Backups.map(({ At }) => At).sort()[0],
+  }
+}
+
+const rank = ({ ownership }: ProjectService): number => (ownership === undefined ? 0 : ownership.isDataUnit ? 2 : 1)
+
+/** Unreachable hosts and finished jobs count only for a service that has no other container. */
+function hostsOf(services: readonly ProjectService[]): NodeName[] {
+  const lasting = services.filter(({ isJob }) => !isJob)
+  const hosts = (lasting.length > 0 ? lasting : services).flatMap(({ containers }) => {
+    const known = containers.filter(({ condition }) => condition !== 'unknown')
+    return (known.length > 0 ? known : containers).map(({ host }) => host)
+  })
+  return [...new Set(hosts)]
+}
+
+function stateOf({ services, hosts }: ProjectState, overview: OverviewShape, silent: readonly NodeName[]): Answer {
+  const { Takeovers = [], Sites, Uncertainty } = overview
+  const lasting = services.filter(({ isJob }) => !isJob)
+  const containers = lasting.flatMap((each) => each.containers)
+  const outdated = hosts.filter(({ report }) => report === 'outdated').map(({ name }) => name)
+  const isMissingOn = (names: readonly NodeName[]): boolean =>
+    lasting.some((each) => runsOn(each, names) && !isPresent(each))
+  if (Takeovers.length > 0) return { Status: 'warning', Text: 'failing over' }
+  if (Sites.some(({ Status }) => Status === 'critical')) return { Status: 'critical', Text: 'down' }
+  if (isMissingOn(outdated) || (Uncertainty !== '' && isMissingOn(silent)))
+    return { Status: 'unknown', Text: 'unknown' }
+  const isDown = ({ fault }: ProjectService): boolean => fault?.kind === 'down' && !fault.containers.every(isRecovering)
+  if (isMissingOn(silent) || lasting.some(isDown)) return { Status: 'critical', Text: 'down' }
+  if (containers.some((each) => each.condition === 'starting' || isRecovering(each)))
+    return { Status: 'warning', Text: 'starting' }
+  const isFaulty = services.some((each) => each.fault !== undefined || splitData(each).length > 0)
+  if (isFaulty || Sites.some(({ Status }) => Status === 'warning')) return { Status: 'warning', Text: 'degraded' }
+  if (!containers.some(isServing)) return { Status: '', Text: 'stopped' }
+  return { Status: 'passing', Text: lasting.every(isPresent) ? 'running' : 'partly running' }
+}
+
+function possibleLoss({ Backups, HostLosses, Uncertainty }: OverviewShape, hasFailover: boolean): string {
+  if (Backups.length === 0) return ''
+  if (Uncertainty !== '') return 'unknown'
+  const effects = HostLosses.flatMap(({ Effects }) => Effects)
+  const unprotected = Backups.filter(
+    ({ Service }) => !effects.some(({ Subject, DataLossSeconds }) => Subject === Service && DataLossSeconds),
+  )
+  // A stopped member of a unit has no effect of its own, and shares the unit's mirror.
+  const exposed = unprotected.filter(({ Service }) => effects.some(({ Subject }) => Subject === Service))
+  const promised = possibleLossText(effects)
+  if (exposed.length === 0 && promised !== '') return promised
+  if (unprotected.every(({ Status }) => Status === 'passing')) return 'since the backup'
+  return !hasFailover && unprotected.some(({ At }) => At === '') ? 'all data' : 'unknown'
+}
