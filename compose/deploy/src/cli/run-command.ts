@@ -34,6 +34,28 @@ import { status } from './commands/status.ts'
 import { ui } from './commands/ui.ts'
 import { showStatus } from './status-line.ts'
 
+/** The commands that need nothing but an open cluster. */
+export const clusterCommands = {
+  status,
+  plan,
+  history,
+  rollback,
+  jobs,
+  prune,
+  notify,
+  backup,
+  restore,
+  failover,
+  protect,
+  move,
+  hosts,
+  drain,
+  undrain,
+  abandon,
+  readmit,
+  forget,
+}
+
 export function runCommand(command: Exclude<Command, 'version'>, args: string[]): Promise<number> {
   const { stderr, stdout, env } = process
   // The reader of a pipe, such as a pager, may use the terminal.
@@ -67,26 +89,7 @@ async function dispatch(command: Exclude<Command, 'version'>, args: string[]): P
   try {
     if (command === 'compose') return await compose(cluster, args, prepared)
     if (command === 'ui') return await lendTerminal('exclusive', () => ui(cluster, args))
-    return await {
-      status,
-      plan,
-      history,
-      rollback,
-      jobs,
-      prune,
-      notify,
-      backup,
-      restore,
-      failover,
-      protect,
-      move,
-      hosts,
-      drain,
-      undrain,
-      abandon,
-      readmit,
-      forget,
-    }[command](cluster, args)
+    return await clusterCommands[command](cluster, args)
   } finally {
     cluster.close()
   }

@@ -24,7 +24,7 @@ const stillOpen: Problem = {
   topic: 'access',
   tone: 'warn',
   title: 'The cluster is not fully secured: requests without a token are still allowed',
-  detail: phrase`Run ${code('registry secure')} to list the clients that still send no token, and give each of them a token. Then require tokens, with the management token in ${code('CONSUL_HTTP_TOKEN')}.`,
+  detail: phrase`Run ${code('registry secure')} on any host to list the clients that still send no token, and give each of them a token. Then require tokens, with the management token in ${code('CONSUL_HTTP_TOKEN')}.`,
   next: { address: 'access', label: 'View permissions', command: 'registry secure -require-tokens' },
 }
 

@@ -30,7 +30,7 @@ function problemOf(agent: string, { file, notAfter }: PresentedCertificate, now:
   const remedy =
     file === undefined
       ? 'The certificate should have been renewed automatically. Check the agent log for the reason.'
-      : phrase`Create a new certificate with ${code('registry tls cert create')} and save it as ${code(file)}. The agent reloads the file automatically.`
+      : phrase`Create a new certificate with ${code('registry tls cert create')} on the host that has the authority's key, and save it as ${code(file)}. The agent reloads the file automatically.`
   return {
     id: `certificate-${file ?? 'issued'}`,
     topic: 'host',

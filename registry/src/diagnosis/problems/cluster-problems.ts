@@ -77,7 +77,7 @@ function ownCause(own: HostState, state: ClusterState, detail: string): Partial<
   if (formerAddress !== ownAddress) {
     return {
       host,
-      detail: `${detail} The address of this host changed from ${formerAddress} to ${ownAddress}, and the other hosts are not at their previous addresses either. Run "registry join" with the new addresses of all other hosts.`,
+      detail: `${detail} The address of this host changed from ${formerAddress} to ${ownAddress}, and the other hosts are not at their previous addresses either. Run "registry join" on this host with the new addresses of all other hosts.`,
       next: step('registry join ADDRESS'),
     }
   }

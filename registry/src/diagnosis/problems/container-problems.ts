@@ -57,12 +57,12 @@ export function endOf({ facts }: Notice): string {
 
 function crash(notice: HostNotice): Problem {
   const { service, subject, host, since } = notice
-  const docker = (verb: string) => code(`docker ${verb} ${shellWord(subject)}`)
+  const container = shellWord(subject)
   return {
     ...about(notice, logsOf(notice)),
     id: `crashed/${serviceAddress(service)}`,
     title: `${service} has no instances left`,
-    detail: phrase`Its container on ${host.node.name} ${endOf(notice)} (${time(since, 'ago')}). Run ${docker('start')} to restart the container. If you no longer need it, run ${docker('rm')} to clear this problem.`,
+    detail: phrase`Its container on ${host.node.name} ${endOf(notice)} (${time(since, 'ago')}). Run ${code(`docker start ${container}`)} there to restart the container. If you no longer need it, run ${code(`docker rm ${container}`)} there to clear this problem.`,
   }
 }
 
@@ -100,7 +100,7 @@ function refusedToken({ host: { node }, reason, since }: HostNotice): Problem {
     host: node.name,
     since,
     title: `The agent on ${node.name} rejects a registrator's ACL token`,
-    detail: phrase`Reason: ${reason}. New containers are not registered. Run ${code('scripts/join.sh')} to give the host's registrator a token. If you started the registrator yourself, set ${code('CONSUL_HTTP_TOKEN')} to a token with write access to all services.`,
+    detail: phrase`Reason: ${reason}. New containers are not registered. Run ${code('scripts/join.sh')} in Rollcall's directory on that host to give its registrator a token. If you started the registrator yourself, set ${code('CONSUL_HTTP_TOKEN')} to a token with write access to all services.`,
     next: { address: hostAddress(node.name), label: 'View host', command, on: node.name },
   }
 }

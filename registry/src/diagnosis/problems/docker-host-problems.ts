@@ -73,7 +73,7 @@ const problems: Readonly<Record<string, ProblemText>> = {
       phrase`Applications that use the agent for DNS can resolve only the cluster's names. ${
         origin === 'host'
           ? `The agent forwards other queries to the host's DNS servers (${servers || 'none'}). Fix the host's network or its /etc/resolv.conf.`
-          : phrase`The agent is configured to forward other queries to ${servers}. To use the host's DNS servers instead, remove RECURSOR from compose/.env and run ${code('scripts/join.sh')}. Without Docker, replace the agent's recursors with ${code('-resolv-file=/etc/resolv.conf')}.`
+          : phrase`The agent is configured to forward other queries to ${servers}. To use the host's DNS servers instead, remove RECURSOR from compose/.env and run ${code('scripts/join.sh')} in Rollcall's directory on that host. Without Docker, replace the agent's recursors with ${code('-resolv-file=/etc/resolv.conf')}.`
       }`,
     command: 'cat /etc/resolv.conf',
   },

@@ -44,7 +44,7 @@ function publicCluster(api: SecurityApi, { hosts, isStillOpen }: ClusterState): 
       detail: phrase`Unless a firewall blocks the agent's ports, anyone on the internet can read and change all data through ${shortened(exposed.map(({ name, address }) => `${address} (${name})`))}. ${firewall}${
         exposed.some(({ isAdvertised }) => !isAdvertised) &&
         phrase` To keep the HTTP API off a public address, set ${code('HTTP_BIND')} in compose/.env to the host's private address.`
-      }${!isStillOpen && phrase` The following command secures the cluster without downtime. Without Docker, run ${code('registry secure')} instead.`}`,
+      }${!isStillOpen && phrase` Run the following command in Rollcall's directory to secure the cluster without downtime. Without Docker, run ${code('registry secure')} on a server instead.`}`,
       next: {
         address: 'access',
         label: 'View permissions',

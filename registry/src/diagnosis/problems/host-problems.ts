@@ -28,7 +28,7 @@ export const isCutOffSoleVoter = ({ isolation, servers, hosts }: ClusterState): 
 /** A sentence about NAT if the addresses suggest it, or else ''. */
 function natHint({ node, tunnel }: HostState, { ownAddress }: ClusterState): string {
   if (tunnel !== undefined || isPublicAddress(node.address) || !isPublicAddress(ownAddress)) return ''
-  return `${node.name} is probably behind NAT, because ${node.address} is a private address and ${ownAddress} is a public address. Connect the hosts with "scripts/join.sh --tunnel" (docs/guides/nat.md) or through a VPN (docs/guides/vpn.md).`
+  return `${node.name} is probably behind NAT, because ${node.address} is a private address and ${ownAddress} is a public address. Run "scripts/join.sh --tunnel" in Rollcall's directory on each host (docs/guides/nat.md), or connect the hosts through a VPN (docs/guides/vpn.md).`
 }
 
 /** The hosts of a sole voter that reaches none of them. Each has the id of a silent host, because gossip may alternate between both states. */

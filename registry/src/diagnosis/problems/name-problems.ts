@@ -79,7 +79,7 @@ const described = (service: Service) => `${markOf(service, 'application') ?? ima
 function mixedName(name: string, services: readonly Service[], { naming }: ClusterState): Problem {
   const byProject =
     naming.scheme === 'image' &&
-    phrase` ${code('registry names both')} includes the project name in the service names of Compose containers.`
+    phrase` To include the project name in the service names of Compose containers, run ${code('registry names both')} on any host.`
   return {
     ...aboutService('mixed-name', name),
     title: `${name} is shared by ${services.length} applications`,
@@ -121,7 +121,7 @@ function formerNames({ naming: { uses } }: ClusterState): Problem[] {
       topic: 'services',
       tone: 'warn',
       title: `Applications still query old service names: ${names}`,
-      detail: phrase`The most recent query was for ${latest.name}, from ${latest.client} on ${latest.node}, ${time(latest.askedAt, 'ago')}. The old names will stop resolving when you run ${code('registry names project')}.`,
+      detail: phrase`The most recent query was for ${latest.name}, from ${latest.client} on ${latest.node}, ${time(latest.askedAt, 'ago')}. The old names will stop resolving when you run ${code('registry names project')} on any host.`,
       next: { ...allServices, command: 'registry names' },
     },
   ]

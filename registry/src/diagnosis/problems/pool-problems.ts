@@ -204,7 +204,7 @@ function datacenterProblems({ namesakes, lostDatacenters }: PoolState): Problem[
         title: `Datacenter ${name} is unreachable`,
         detail:
           `None of its servers responds: ${shortened(names)}. Requests and DNS queries for this datacenter fail. Servers must be able to reach each other on ports ` +
-          `8300 and 8302. If the datacenter was shut down permanently, remove each of its servers, for example with "registry force-leave ${shellWord(names[0] ?? '')}".`,
+          `8300 and 8302. If the datacenter was shut down permanently, remove each of its servers, for example with "registry force-leave ${shellWord(names[0] ?? '')}" on any host.`,
         next: seeDatacenters,
       }
     }),

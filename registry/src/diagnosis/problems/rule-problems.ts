@@ -8,13 +8,8 @@ import { phrase } from '../phrase.ts'
 import { collapseAbove, type Problem } from './problem.ts'
 
 /** The flag that changes each field. */
-const flags = {
-  Selector: '-selector=SELECTOR',
-  BindName: '-bind-name=NAME',
-  BindVars: '-bind-vars=name=NAME',
-  Rules: '-rules=@FILE',
-  Datacenters: '-valid-datacenter=NAME',
-} as const
+const bindingFlags = { Selector: '-selector=SELECTOR', BindName: '-bind-name=NAME', BindVars: '-bind-vars=name=NAME' }
+const policyFlags = { Rules: '-rules=@FILE', Datacenters: '-valid-datacenter=NAME' }
 
 export function ruleProblems({ ruleFaults }: ClusterState): Problem[] {
   return collapseAbove(ruleFaults, ruleProblem, (faults) => {
@@ -30,8 +25,7 @@ function ruleProblem(fault: RuleFault): Problem {
 
 function description(fault: RuleFault): Pick<Problem, 'title' | 'detail' | 'next'> {
   const { name, reason } = fault
-  const update = (flag: string, change: string) =>
-    `registry acl ${fault.kind} update -${flag}=${shellWord(name)} ${change}`
+  const word = shellWord(name)
   const access = { address: 'access', label: 'View permissions' }
   const denial = `Tokens may have access that the rule was meant to deny. Cause: ${reason}.`
   switch (fault.kind) {
@@ -39,19 +33,23 @@ function description(fault: RuleFault): Pick<Problem, 'title' | 'detail' | 'next
       return {
         title: `Auth method ${name} has an invalid configuration`,
         detail: `All logins with this method fail. Cause: ${reason}.`,
-        next: { ...access, command: update('name', '-config=@FILE') },
+        next: { ...access, command: `registry acl auth-method update -name=${word} -config=@FILE` },
       }
     case 'binding-rule':
       return {
         title: `Binding rule ${name} of auth method ${fault.method} cannot read its claims`,
         detail: `The rule grants nothing that depends on those claims. Cause: ${reason}.`,
-        next: { ...access, command: update('id', flags[fault.field]) },
+        next: { ...access, command: `registry acl binding-rule update -id=${word} ${bindingFlags[fault.field]}` },
       }
     case 'policy':
       return {
         title: `Policy ${name} has a deny rule that has no effect`,
         detail: denial,
-        next: { address: policyAddress(name), label: 'View policy', command: update('name', flags[fault.field]) },
+        next: {
+          address: policyAddress(name),
+          label: 'View policy',
+          command: `registry acl policy update -name=${word} ${policyFlags[fault.field]}`,
+        },
       }
     case 'token':
       return {
@@ -60,7 +58,7 @@ function description(fault: RuleFault): Pick<Problem, 'title' | 'detail' | 'next
         next: {
           address: tokenAddress(name),
           label: 'View token',
-          command: update('id', '-upgrade-legacy -policy-name=POLICY'),
+          command: `registry acl token update -id=${word} -upgrade-legacy -policy-name=POLICY`,
         },
       }
   }

@@ -35,7 +35,7 @@ export function projectShape(project: ProjectState, problems: readonly Problem[]
   const { name, hosts, services, notes } = project
   const Services = services.map((each) => serviceShape(each, services))
   const basic = hosts.filter(({ report }) => report === 'basic').map((host) => host.name)
-  const upgradeNote = `Health, exit codes, images and mounts on ${shortened(basic)} are not known. Upgrade all hosts, then run "registry operator levels -raise": they need data format level ${containerReportsFormat}.`
+  const upgradeNote = `Health, exit codes, images and mounts on ${shortened(basic)} are not known. Upgrade all hosts, then run "registry operator levels -raise" on any host: they need data format level ${containerReportsFormat}.`
   const status = worst(Services)
   const [other] = status === 'passing' || status === '' ? problems.flatMap(presentFaults(project)) : []
   return {

@@ -3,7 +3,7 @@ a cluster that has become protected says on its pages that it is still open, unt
     - 1 host. No services are registered yet.
     - "!"
     - "The cluster is not fully secured: requests without a token are still allowed"
-    - Run registry secure to list the clients that still send no token, and give each of them a token. Then require tokens, with the management token in CONSUL_HTTP_TOKEN.
+    - Run registry secure on any host to list the clients that still send no token, and give each of them a token. Then require tokens, with the management token in CONSUL_HTTP_TOKEN.
     - View permissions
   - - The cluster has a single server
     - golden is the leader. If this server went down, writes would fail until it came back. A cluster with three servers can tolerate one failure.

@@ -3,13 +3,13 @@ certificates are a problem four weeks before their end, with the command that ma
     - 1 host. No services are registered yet.
     - "!"
     - The TLS certificate of golden expires on 2027-01-31
-    - After that date, other agents will reject connections from this host. Create a new certificate with registry tls cert create and save it as /tls/agent.pem. The agent reloads the file automatically.
+    - After that date, other agents will reject connections from this host. Create a new certificate with registry tls cert create on the host that has the authority's key, and save it as /tls/agent.pem. The agent reloads the file automatically.
     - View cluster
   - - One problem needs attention
     - 1 host. No services are registered yet.
     - ✕
     - The TLS certificate of golden expired on 2027-01-31
-    - Other agents reject connections from this host. Create a new certificate with registry tls cert create and save it as /tls/agent.pem. The agent reloads the file automatically.
+    - Other agents reject connections from this host. Create a new certificate with registry tls cert create on the host that has the authority's key, and save it as /tls/agent.pem. The agent reloads the file automatically.
     - View cluster
   - - One problem needs attention
     - 1 host. No services are registered yet.

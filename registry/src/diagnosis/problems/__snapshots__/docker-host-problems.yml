@@ -27,7 +27,7 @@ faults of a Docker host are problems for as long as their notices last:
     - 1 service, 1 instance, 1 host. 1 instance has no health check.
     - "!"
     - Upstream DNS servers are not responding on golden (since 1970-01-01 00:00:00 UTC)
-    - Applications that use the agent for DNS can resolve only the cluster's names. The agent is configured to forward other queries to 10.0.0.1. To use the host's DNS servers instead, remove RECURSOR from compose/.env and run scripts/join.sh. Without Docker, replace the agent's recursors with -resolv-file=/etc/resolv.conf.
+    - Applications that use the agent for DNS can resolve only the cluster's names. The agent is configured to forward other queries to 10.0.0.1. To use the host's DNS servers instead, remove RECURSOR from compose/.env and run scripts/join.sh in Rollcall's directory on that host. Without Docker, replace the agent's recursors with -resolv-file=/etc/resolv.conf.
     - View host
   - - One problem needs attention
     - 1 service, 1 instance, 1 host. 1 instance has no health check.
