@@ -113,6 +113,11 @@ describe('the decisions of the installer', () => {
     })
     const Hosts = [row('new', '10.210.4'), row('nas', '10.210.2', ''), row('old', '10.210.1'), row('vps', '10.211.30')]
     assert.deepEqual(joinAddresses({ Host: 'new', Hosts, Outside: ['old'] }), ['10.211.30.1'])
+    const behindNat = Hosts.filter(({ Endpoint }) => Endpoint === '')
+    assert.deepEqual(
+      joinAddresses({ Host: 'new', Hosts: behindNat }),
+      behindNat.map(({ Subnet }) => Subnet.replace('.0/24', '.1')),
+    )
   })
 
   it('lets a host give up its vote only if the other voters have a quorum', () => {

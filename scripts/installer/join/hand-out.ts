@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { holderOf, inspect, removeContainer } from '../host/engine.ts'
 import { textOf } from '../host/files.ts'
 import type { Installation } from '../host/installation.ts'
-import { print, printError, say } from '../host/terminal.ts'
+import { isForPlugin, print, printError, say } from '../host/terminal.ts'
 import { isPort, urlHost } from '../lib/addresses.ts'
 import { command, docker, pipeFrom, showErrors, when } from '../lib/command.ts'
 import { fail } from '../lib/errors.ts'
@@ -44,7 +44,8 @@ export async function isHandingOut(host: Installation): Promise<boolean> {
 
 export async function handOut(host: Installation): Promise<void> {
   const port = filesPort(host)
-  if (host.isBehindNat)
+  // The plugin forwards the port over SSH.
+  if (host.isBehindNat && !isForPlugin)
     fail(
       'this host is behind NAT, so a new host cannot connect to it. Run scripts/join.sh --hand-out on a host that "registry network" lists with a public endpoint',
     )
@@ -53,7 +54,7 @@ export async function handOut(host: Installation): Promise<void> {
   removeContainer(filesContainer)
   // With 1:1 NAT, the endpoint is not an address of this host. In the agent's network, no firewall of the host is in the way.
   const network = host.isInTunnel
-    ? command`-p 0.0.0.0:${port}:${port} --network ${host.project}_default`
+    ? command`-p ${host.isBehindNat ? '127.0.0.1' : '0.0.0.0'}:${port}:${port} --network ${host.project}_default`
     : command`-p ${urlHost(host.publicIp)}:${port}:${port}`
   const created =
     docker`create --rm --name ${filesContainer} --label rollcall.files=${await contentKey(host)} -v /files ${network} --read-only --cap-drop ALL

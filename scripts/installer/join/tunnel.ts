@@ -179,10 +179,11 @@ async function detectEndpoint(tunnel: Tunnel, member: string, port: string): Pro
   return endpoint
 }
 
-/** The tunnel addresses of the reachable agents. A host behind NAT learns the new host's key later. */
+/** The tunnel addresses of the reachable agents, or else of all agents. A host behind NAT learns the new host's key later. */
 export function joinAddresses({ Host, Hosts, Outside = [] }: FirstPeersShape): string[] {
-  const members = Hosts.filter(({ Name, Endpoint }) => Name !== Host && Endpoint !== '' && !Outside.includes(Name))
-  return members.map(({ Subnet }) => Subnet.replace(/\.0\/24$/, '.1'))
+  const members = Hosts.filter(({ Name }) => Name !== Host && !Outside.includes(Name))
+  const reachable = members.filter(({ Endpoint }) => Endpoint !== '')
+  return (reachable.length > 0 ? reachable : members).map(({ Subnet }) => Subnet.replace(/\.0\/24$/, '.1'))
 }
 
 async function useAdmission(plan: TunnelPlan, endpoint: string): Promise<TunnelSettings> {

@@ -49,6 +49,7 @@ export class Machine {
   /** The options of the latest login. */
   #sshOptions: readonly string[] = []
   #folder = ''
+  #forwardCount = 0
 
   constructor(target: string, route: Route = {}) {
     this.target = target
@@ -94,6 +95,29 @@ export class Machine {
     if (errors.includes('ENOENT'))
       fail('the ssh command is not installed; on Debian, run: apt-get install -y openssh-client')
     return reason
+  }
+
+  /** Lets a port on the loopback of this host lead to the same port on the loopback of another host. @returns a function that undoes this */
+  forwardPort(port: number, to: Machine): () => void {
+    const loopback = `127.0.0.1:${port}`
+    // One of the two hosts may be the machine that runs this program.
+    const middle = this.target && to.target ? `${to.#folder}/port-${port}-${++to.#forwardCount}` : loopback
+    const undoes = [to.#forward('-L', `${middle}:${loopback}`), this.#forward('-R', `${loopback}:${middle}`)]
+    return () => {
+      for (const undo of undoes) undo()
+    }
+  }
+
+  #forward(direction: '-L' | '-R', route: string): () => void {
+    if (!this.target) return () => {}
+    const request = (action: string): Outcome =>
+      command`ssh -S ${this.#folder}/socket -O ${action} ${direction} ${route} -- ${this.target}`.run()
+    const { ok, all } = request('forward')
+    if (!ok)
+      fail(
+        `could not forward a port over SSH to ${this.label}: ${lastLine(all)}. Check that its sshd has "AllowTcpForwarding yes"`,
+      )
+    return () => void request('cancel')
   }
 
   disconnect(): void {

@@ -4,13 +4,13 @@ import { mkdirSync } from 'node:fs'
 import { Project } from '../deploy/project.ts'
 import { program } from '../deploy/proxied-site.ts'
 import { floatingAddress } from '../host-loss/entry-cluster.ts'
-import { root, until } from '../hosts.ts'
+import { root } from '../hosts.ts'
 import { LaptopCluster } from '../laptop-cluster.ts'
 import { witnessTests } from '../witness/witness-tests.ts'
 
 describe('two servers and a witness', () => {
   const cluster = new LaptopCluster('witness')
-  const { book, registry, untilProtected, assertWitnessIsEmpty } = witnessTests(cluster, {
+  const { assertWitnessIsEmpty } = witnessTests(cluster, {
     servers: ['host1', 'host2'],
     witness: 'host3',
     floatingAddress,
@@ -32,16 +32,4 @@ describe('two servers and a witness', () => {
       assertWitnessIsEmpty()
       await project.compose('down')
     })
-
-  it('replaces a wiped witness with a witness, while the site loses nothing', async () => {
-    const { lost } = await book.visited(async () => {
-      cluster.wipe('host3')
-      await until('host3 has failed', () => registry('members').includes(' failed '))
-      await cluster.operate('docker rollcall host replace --yes --token-file token host3 root@host3')
-      await untilProtected()
-    })
-    assert.deepEqual(lost, [])
-    assert.match(await cluster.type('docker rollcall hosts'), /host3 +reachable +witness/)
-    assertWitnessIsEmpty()
-  })
 })

@@ -168,5 +168,17 @@ export function witnessTests(cluster: LaptopCluster, scene: WitnessScene) {
     assert.ok(outage < 40, `the site was down for ${outage} s`)
   })
 
-  return { book, registry, untilProtected, assertWitnessIsEmpty }
+  it('replaces a wiped witness with a witness, while the site loses nothing', async () => {
+    const { lost } = await book.visited(async () => {
+      cluster.wipe(witness)
+      await until(`${witness} has failed`, () => registry('members').includes(' failed '))
+      await cluster.operate(`docker rollcall host replace --yes --token-file token ${witness} root@${witness}`)
+      await untilProtected()
+    })
+    assert.deepEqual(lost, [])
+    assert.match(await cluster.type('docker rollcall hosts'), new RegExp(`${witness} +reachable +witness`))
+    assertWitnessIsEmpty()
+  })
+
+  return { assertWitnessIsEmpty }
 }

@@ -148,6 +148,10 @@ export class LaptopDouble implements Laptop {
     await this.#give(lacking, { images: await source.run(() => source.server.images) })
   }
 
+  forwardPort(): Promise<void> {
+    throw new Error('the double has no tunnel')
+  }
+
   deleteEntrySecrets(removed: Server): Promise<string[]> {
     return doubleOf(removed).run(() => [])
   }

@@ -226,7 +226,7 @@ export class MachineDouble implements HostMachine {
   }
 
   async #enter({ contact, joinToken, role }: JoinRequest & { kind: 'enter' }): Promise<void> {
-    if (contact.way === 'tunnel') throw new Error('the double has no tunnel')
+    if (contact.way !== 'direct') throw new Error('the double has no tunnel')
     const { server } = this
     const { members, joinTokens, hasQuorum } = this.#bench.membership
     const refuse = (reason: string): never => fail(`scripts/join.sh failed on ${server.name}: ${reason}`)

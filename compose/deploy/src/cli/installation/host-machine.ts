@@ -90,6 +90,8 @@ export type JoinRequest =
 export type Contact =
   | { way: 'direct'; address: string; memberAddress: string; isSecure: boolean; hasNetwork: boolean }
   | { way: 'tunnel'; memberAddress: string; port: number }
+  /** All members are behind NAT. `Laptop.forwardPort` leads to the member, and the members then connect to `address`. */
+  | { way: 'forwarded'; address: string; port: number }
 
 /** join.sh decides what is undefined. */
 interface NewRole {

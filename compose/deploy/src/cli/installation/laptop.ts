@@ -33,6 +33,8 @@ export interface Laptop {
   copyFiles(member: Server, hosts: readonly Server[]): Promise<void>
   /** Gives hosts the images that the members run. A member keeps the images that it has. */
   shareImages(request: ImageSharing): Promise<void>
+  /** During the work, a port on the loopback of `host` leads to the same port of `member`. */
+  forwardPort(host: Server, member: Server, port: number, work: () => Promise<void>): Promise<void>
   /** Deletes the secrets of the entry point that a remaining host has too. @returns the paths of the other secrets */
   deleteEntrySecrets(removed: Server, remaining: readonly Server[]): Promise<string[]>
 }

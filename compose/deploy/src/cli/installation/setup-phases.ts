@@ -210,16 +210,20 @@ export class Setup {
     const projects = predecessor && (predecessor.settings.NETWORK_PROJECTS ?? '')
     await inParallel(hosts, (host) => {
       const role = { projects, votes: host.votes, isWitness: host.isWitness }
-      return this.#join(host, { kind: 'enter', name: host.name, contact: this.#contactFor(host), joinToken, role })
+      const contact = this.#contactFor(host)
+      const join = (): Promise<void> => this.#join(host, { kind: 'enter', name: host.name, contact, joinToken, role })
+      return contact.way === 'forwarded' ? this.#laptop.forwardPort(host, seed, contact.port, join) : join()
     })
     if (isInTunnel) await machine.setAdmissionPort('closed')
   }
 
   #contactFor(host: PlannedHost): Contact {
     const { seed, isSecure, hasNetwork, isInTunnel } = this.#plan
-    const { NETWORK_ENDPOINT: endpoint = '', JOIN_FILES_PORT: port } = seed.settings
-    if (isInTunnel) return { way: 'tunnel', memberAddress: endpoint.replace(/:.*/, ''), port: Number(port) || 8510 }
+    const { NETWORK_ENDPOINT: endpoint = '', JOIN_FILES_PORT: portSetting } = seed.settings
     const links = this.#links
+    const port = Number(portSetting) || 8510
+    if (isInTunnel && endpoint === '') return { way: 'forwarded', address: links.addressOf(host), port }
+    if (isInTunnel) return { way: 'tunnel', memberAddress: endpoint.replace(/:.*/, ''), port }
     return { way: 'direct', address: links.addressOf(host), memberAddress: links.addressOf(seed), isSecure, hasNetwork }
   }
 

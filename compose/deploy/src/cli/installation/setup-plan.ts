@@ -75,6 +75,9 @@ export interface SetupPlan<Host> {
 
 export const runsTraefik = ({ settings, cluster }: HostFacts): boolean => settings.TRAEFIK === 'yes' && cluster !== ''
 
+const isBehindNat = ({ settings }: HostFacts): boolean =>
+  settings.NETWORK_TUNNEL === 'yes' && !settings.NETWORK_ENDPOINT
+
 const willWitness = (host: Candidate): boolean => (host.cluster ? isWitness(host) : host.isToWitness === true)
 
 /** Fails with the obstacles of all hosts. */
@@ -94,7 +97,10 @@ export function planSetup<Host extends Candidate>(request: SetupRequest<Host>): 
   }))
   const seed = chooseSeed(all, request)
   const isInTunnel = seed.settings.NETWORK_TUNNEL === 'yes' || (!seed.cluster && request.wantsTunnel === true)
-  if (isInTunnel && !seed.cluster) seed.address = publicEndpoint(seed, all) ?? seed.address
+  const newHosts = all.filter(({ cluster }) => !cluster)
+  // The first host of a cluster must be reachable, and so must the successor of the last reachable host.
+  const endpoints = isInTunnel && !seed.cluster ? [seed] : seed.cluster && isBehindNat(seed) ? newHosts : []
+  for (const host of endpoints) host.address = publicEndpoint(host, all) ?? host.address
   const remaining = all.filter(({ name, cluster }) => name !== request.leaving || !cluster)
   const predecessor = members.find(({ name }) => name === request.leaving)
   assignVotes(remaining, { seed, predecessor, needsQuorum: isInTunnel && request.wantsTunnel === true })
@@ -117,7 +123,7 @@ export function planSetup<Host extends Candidate>(request: SetupRequest<Host>): 
   const notes = [
     sizeNote(remaining),
     ...witnessNotes(remaining),
-    ...(isInTunnel && !seed.cluster ? [tunnelNote(seed)] : []),
+    ...endpoints.map(tunnelNote),
     ...entryNotes(entryPoint, remaining.filter((host) => !host.isWitness).length),
   ]
   return {
@@ -140,7 +146,6 @@ function chooseSeed<Host extends Candidate>(
   all: readonly Host[],
   { leaving, wantsTunnel }: SetupRequest<Candidate>,
 ): Host {
-  const isBehindNat = ({ settings }: Host): boolean => settings.NETWORK_TUNNEL === 'yes' && !settings.NETWORK_ENDPOINT
   const hasOwnEndpoint = (host: Host): boolean => publicEndpoint({ ...host, loginAddresses: [] }, all) !== undefined
   // After an interruption, the first host has an agent that may not have started.
   const rank = (host: Host): string =>

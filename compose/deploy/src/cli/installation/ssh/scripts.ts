@@ -50,6 +50,7 @@ export function roleVariables(request: JoinRequest): string[] {
 
 function contactArguments(contact: Contact): Command {
   if (contact.way === 'tunnel') return command`--tunnel ${contact.memberAddress}:${contact.port} -`
+  if (contact.way === 'forwarded') return command`--tunnel --public-ip ${contact.address} 127.0.0.1:${contact.port} -`
   const { address, hasNetwork, memberAddress, isSecure } = contact
   return command`--public-ip ${address} ${when(hasNetwork, '--network')} ${memberAddress} ${isSecure ? ['-', '--secure'] : '--insecure'}`
 }

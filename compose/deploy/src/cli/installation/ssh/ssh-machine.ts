@@ -157,7 +157,11 @@ export class SshMachine implements HostMachine {
   async setAdmissionPort(state: 'open' | 'closed'): Promise<void> {
     const { machine, folder } = this.#host
     if (state === 'closed') await machine.run(docker`rm -fv rollcall-join-files`)
-    else await this.#must('open the port for new hosts', command`bash ${folder}/scripts/join.sh --hand-out`)
+    else
+      await this.#must(
+        'open the port for new hosts',
+        command`env JOIN_OVER_SSH=plugin bash ${folder}/scripts/join.sh --hand-out`,
+      )
   }
 
   async removeLostHost({ name, managementToken }: { name: string; managementToken: string }): Promise<void> {

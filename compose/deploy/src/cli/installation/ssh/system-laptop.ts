@@ -109,6 +109,11 @@ export class SystemLaptop implements Laptop {
     return shareImages(members.map(shellOf), hosts.map(shellOf), names, () => findRelease(archive))
   }
 
+  async forwardPort(host: Server, member: Server, port: number, work: () => Promise<void>): Promise<void> {
+    const undo = shellOf(host).machine.forwardPort(port, shellOf(member).machine)
+    await work().finally(undo)
+  }
+
   deleteEntrySecrets(removed: Server, remaining: readonly Server[]): Promise<string[]> {
     return deleteEntrySecrets(shellOf(removed), remaining.map(shellOf))
   }
