@@ -2,9 +2,6 @@
  * Runs keepalived while this host's Traefik responds. The hosts find each other in the local agent's copy of the catalog, and then need
  * neither the agent nor a quorum. Runs in the host's network.
  */
-import { type ChildProcess, spawn } from 'node:child_process'
-import { once } from 'node:events'
-import { rm, writeFile } from 'node:fs/promises'
 import { networkInterfaces } from 'node:os'
 import { nextIndex } from 'registry/client'
 import { floatingMeta, floatingService } from 'registry/entry-point'
@@ -14,10 +11,9 @@ import { type EntryContext, repeat, watchWait } from '../context.ts'
 import { ProxyHealth } from '../proxy-request.ts'
 import { register } from '../registration.ts'
 import { drainAddress, placeOf, releaseAddress } from './host-address.ts'
+import { Keepalived } from './keepalived.ts'
 import { keepalivedConfig } from './keepalived-config.ts'
 
-const configFile = '/run/keepalived.conf'
-const pidFiles = { '--pid': '/run/keepalived.pid', '--vrrp_pid': '/run/vrrp.pid' }
 const checkInterval: Millis = 500
 const reportInterval: Millis = 10_000
 
@@ -27,7 +23,7 @@ const isHeld = (address: string): boolean =>
 export async function runFloatingAddress(context: EntryContext, address: string): Promise<void> {
   const { client, host, signal } = context
   const health = new ProxyHealth({ host: '127.0.0.1', port: 80 })
-  const keepalived = new Keepalived(context, address)
+  const keepalived = new Keepalived('/run', context.log, () => releaseAddress(address))
   /** Undefined until the other hosts can know of this host. Before that, this host would not hear the holder, and would take the address. */
   let peers: string[] | undefined
   let index = 0
@@ -65,59 +61,4 @@ export async function runFloatingAddress(context: EntryContext, address: string)
   })
   if (isHeld(address) && peers?.length) await drainAddress(address).catch(() => {})
   await keepalived.stop()
-}
-
-class Keepalived {
-  readonly #context: EntryContext
-  readonly #address: string
-  #child: ChildProcess | undefined
-  #config = ''
-
-  constructor(context: EntryContext, address: string) {
-    this.#context = context
-    this.#address = address
-  }
-
-  get #isRunning(): boolean {
-    return this.#child?.exitCode === null && this.#child.signalCode === null
-  }
-
-  /** Starts keepalived, also after a crash, or gives it another configuration. */
-  async run(config: string): Promise<void> {
-    if (this.#isRunning && config === this.#config) return
-    await writeFile(configFile, config)
-    this.#config = config
-    if (this.#isRunning) return void this.#child?.kill('SIGHUP')
-    await this.stop()
-    for (const file of Object.values(pidFiles)) await rm(file, { force: true })
-    const options = [
-      '--dont-fork',
-      '--log-console',
-      '--no-syslog',
-      '--vrrp',
-      '--dont-respawn',
-      '--use-file',
-      configFile,
-    ]
-    this.#child = spawn('keepalived', [...options, ...Object.entries(pidFiles).flat()], {
-      stdio: 'inherit',
-      detached: true,
-    })
-    await once(this.#child, 'spawn')
-  }
-
-  /** A holder tells the other hosts, so the next host takes the address at once. */
-  async stop(): Promise<void> {
-    const child = this.#child
-    if (child === undefined) return
-    this.#context.log('info', this.#isRunning ? 'stopping keepalived' : 'keepalived has exited')
-    if (this.#isRunning && child.kill())
-      await once(child, 'exit', { signal: AbortSignal.timeout(3_000) }).catch(() => {})
-    try {
-      // The process that speaks VRRP may outlive its parent.
-      if (child.pid !== undefined) process.kill(-child.pid, 'SIGKILL')
-    } catch {}
-    this.#child = undefined
-    await releaseAddress(this.#address)
-  }
 }
