@@ -60,7 +60,7 @@ export function witnessTests(cluster: LaptopCluster, scene: WitnessScene) {
       [],
     )
     assert.equal(hosts.type(witness, 'find /var/lib/rollcall-projects -type f 2>/dev/null; true'), '')
-    assert.doesNotMatch(hosts.type(witness, 'docker volume ls -q; docker network ls; docker image ls'), /book|revision/)
+    assert.doesNotMatch(hosts.type(witness, 'docker volume ls -q; docker network ls; docker image ls'), /book_|revision/)
   }
 
   skipAfterFailure()

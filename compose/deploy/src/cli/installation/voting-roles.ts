@@ -2,7 +2,7 @@
 import type { HostFacts } from 'rollcall-installer/remote/facts'
 import { votersMin } from '../../model/failover/failover-policy.ts'
 
-export type VotingHost = Pick<HostFacts, 'name' | 'cluster' | 'settings'> & {
+type VotingHost = Pick<HostFacts, 'name' | 'cluster' | 'settings'> & {
   isWitness: boolean
   /** For a new host. Undefined if join.sh decides, which gives no vote to a host behind NAT. */
   votes?: boolean | undefined
