@@ -82,7 +82,7 @@ export const testRows: readonly TestRow[] = [
   ['registry/test/scenarios/*', 'default', 'consensus'],
   ['registry/test/sim/sim', 'default', 'consensus', 45],
   ['registry/test/sim/{faults,session-run,world}', 'default', 'consensus'],
-  ['registry/test/sim/agent-{confirmed-writes,early-election,outages,read-replicas,what-if}', 'default', 'agents'],
+  ['registry/test/sim/agent-{confirmed-writes,early-election,outages,read-replicas,what-if,witness}', 'default', 'agents'],
   [
     'registry/test/sim/agent-{access,container-reports,containers,acl-replication,events,first-token,founding,idle,leaving}',
     'default',
