@@ -137,6 +137,7 @@ export class JobSimulation {
     return {
       name,
       now: () => this.time + host.clockError,
+      holdRequirements: async () => '',
       heldHosts: async () => [],
       newRunId: () => `${++this.#lastId}`.padStart(12, '0'),
       read: () => remote(() => ({ state: this.state, index: this.#index })),

@@ -96,7 +96,8 @@ async function removeRecovery(host: Installation): Promise<void> {
   if (docker`stop rollcall-recovery`.run(showErrors).ok) docker`rm rollcall-recovery`.must()
   // An older image lacks this command, and keeps no copies. Docker would pull a missing image.
   if (hasImage('rollcall/network')) await recoveryCommand(host, 'clean', hostname()).start()
-  const placeholders = docker`ps -aq --filter name=^/?rollcall-standby- --filter label=rollcall.settings`.lines()
+  const placeholders =
+    docker`ps -aq --filter name=^/?rollcall-standby- --filter name=^/?rollcall-job- --filter label=rollcall.settings`.lines()
   if (placeholders.length > 0) docker`rm -fv ${placeholders}`.must()
   say(
     'this host no longer takes part in backups or failover. Run "docker rollcall compose up -d" for each project that has either, which chooses other hosts',

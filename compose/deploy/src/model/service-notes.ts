@@ -4,7 +4,7 @@ import { posix } from 'node:path'
 import * as z from 'zod/mini'
 import type { Labels } from './docker-shapes.ts'
 import { isFenced } from './failover/failover-policy.ts'
-import type { ComposeProject, ComposeService } from './placement/compose-project.ts'
+import type { ComposeProject, ComposeSecret, ComposeService } from './placement/compose-project.ts'
 import { jsonLabel } from './stored-json.ts'
 
 interface ServiceNotes {
@@ -44,17 +44,22 @@ export function obstacleToOverlap(labels: Labels, service: string): string | und
   return stopsFirst ? `${service} has order: stop-first, and must not run twice` : undefined
 }
 
+/** The secrets and configs without a file, by their paths in the service's containers. */
+export function injectedSecretsOf(project: ComposeProject, name: string): Map<string, ComposeSecret> {
+  const injected = (kind: 'configs' | 'secrets', directory: string): [string, ComposeSecret][] =>
+    (project.services[name]?.[kind] ?? [])
+      .filter(({ source }) => project[kind]?.[source]?.file === undefined)
+      .map(({ source, target }) => [posix.resolve(directory, target || source), project[kind]?.[source] ?? {}])
+  return new Map([...injected('configs', '/'), ...injected('secrets', '/run/secrets')])
+}
+
 export function notesLabelOf(project: ComposeProject, name: string): Labels {
   const service = project.services[name] ?? {}
-  const injected = (kind: 'configs' | 'secrets', directory: string): string[] =>
-    (service[kind] ?? [])
-      .filter(({ source }) => project[kind]?.[source]?.file === undefined)
-      .map(({ source, target }) => posix.resolve(directory, target || source))
   const endpoints = Object.values(service.networks ?? {})
   const notes: ServiceNotes = {
     platform: service.platform,
     placement: service.deploy?.placement,
-    injectedPaths: [...injected('configs', '/'), ...injected('secrets', '/run/secrets')],
+    injectedPaths: [...injectedSecretsOf(project, name).keys()],
     addresses: [
       service.mac_address,
       ...endpoints.flatMap((each) => [each?.ipv4_address, each?.ipv6_address, each?.mac_address]),

@@ -5,6 +5,13 @@ const blockSize = 512
 /** Without the header, whose time differs for each container. */
 export const contentOf = (archive: Buffer): string => archive.toString('latin1', headerStartOf(archive) + blockSize)
 
+/** The file's text, without the padding. */
+export function fileContentOf(archive: Buffer): string {
+  const header = headerStartOf(archive)
+  const size = Number.parseInt(archive.toString('latin1', header + 124, header + 135), 8)
+  return archive.toString('utf8', header + blockSize, header + blockSize + size)
+}
+
 /** Docker extracts an archive only into an existing directory, but creates the parents of an entry. Sets the ustar prefix of the file. */
 export function withDirectory(archive: Buffer, directory: string): Buffer {
   const header = archive.subarray(headerStartOf(archive)).subarray(0, blockSize)

@@ -28,6 +28,8 @@ export interface ProjectSnapshot {
   images: unknown
   /** Covers the mounted paths, by host. Undefined if the host cannot tell. */
   files: Record<string, string | undefined>
+  /** The scheduled jobs for which a host may lack something. */
+  incompleteJobs: string[]
   /** Changes with each write of the project's record or of its revisions. */
   recordVersion: string
   /** Undefined for a project without backups and failover. */

@@ -9,12 +9,14 @@ import type { Resources } from '../resources/resources.ts'
 import type { ContainerDirectory } from './container-directory.ts'
 import type { Deployments } from './deployments.ts'
 import type { ExecInstances } from './exec-instances.ts'
+import type { CommandKind } from './job-view.ts'
 import type { Rollout } from './rollout.ts'
 
 export interface ProxyContext extends Resources {
   deployments: Deployments
   containers: ContainerDirectory
   execs: ExecInstances
+  commandKind: CommandKind
   /** The warnings that an announced command has shown. */
   warnings: Set<string>
   /** Set while `docker rollcall compose up` runs Compose in detached mode. */

@@ -2,6 +2,7 @@ import { type ContainerOnHost, type Host, inspect } from '../engine/hosts.ts'
 import type { ContainerRequest, ContainerSummary, CreatedContainer } from '../model/docker-shapes.ts'
 import { Refusal } from '../model/errors.ts'
 import { generatedHostnameOf, hostnameToKeep, keepHostname } from '../model/hostnames.ts'
+import { isJobTemplate } from '../model/jobs/job-labels.ts'
 import { type ComposeIdentity, composeIdentity, projectLabel } from '../model/labels.ts'
 import { isAnonymousVolume, serviceRecordIn } from '../model/observed-record.ts'
 import { replicaCountOf } from '../model/placement/groups.ts'
@@ -84,6 +85,7 @@ async function create(
   if (!isOneOff) serviceRecordIn(deployment.state.record, service).replicas[number] = host.name
   if (!isOneOff) await deployment.history.attempt(service, imageName, imageId, host.name)
   if (!isOneOff) deployment.revisions.noteCreation(service, read)
+  if (isJobTemplate(request.Labels)) deployment.jobContainers.noteCreation(service)
   if (!isOneOff && read) await deployment.backups.noteModel(service, read)
   if (!isOneOff && read) noteDataSettings(context, deployment, read, service)
   await provideMounts(context, deployment, host, model, service, request)

@@ -10,12 +10,18 @@ import { withMessages } from './client-messages.ts'
 import { createContainer } from './container-creation.ts'
 import { type Owner, unknownDetails } from './container-directory.ts'
 import { refreshMounts } from './container-mounts.ts'
+import { listForCompose, logOfJob } from './job-view.ts'
+
+/** Docker's default is SIGKILL. */
+const endingSignal = /^(|2|3|9|15|(SIG)?(INT|QUIT|KILL|TERM))$/i
 
 export const containerRoutes: Route[] = [
   [
     /^GET \/containers\/json$/,
-    async ({ containers, images, rollout }, call) => {
-      const list = images.composeLabels.present(call, await containers.list(call.query))
+    async (context, call) => {
+      const { containers, images, rollout } = context
+      const found = await (call.isFromCompose ? listForCompose(context, call) : containers.list(call.query))
+      const list = images.composeLabels.present(call, found)
       call.send(200, rollout?.view?.present(list) ?? list)
     },
   ],
@@ -44,14 +50,15 @@ export const containerRoutes: Route[] = [
     /^POST \/containers\/([^/]+)\/(pause|unpause|update)$/,
     (context, call, reference = '', action = '') => changeUnlessIntercepted(context, call, reference, action),
   ],
-  [
-    /^DELETE \/containers\/([^/]+)$/,
-    (context, call, reference = '') => changeUnlessIntercepted(context, call, reference, 'remove'),
-  ],
+  [/^DELETE \/containers\/([^/]+)$/, remove],
   [
     /^\w+ \/containers\/([^/]+)\/(.+)$/,
     async ({ containers, hosts }, call, reference = '', action) => {
-      const { host, recorded } = await containers.find(reference)
+      const { host, labels, recorded } = await containers.find(reference)
+      if (action === 'logs' && recorded === undefined && isJobTemplate(labels)) {
+        const log = logOfJob(await host.engine.containers.inspect(reference))
+        return void call.response.writeHead(200, { 'content-type': 'application/vnd.docker.raw-stream' }).end(log)
+      }
       if (recorded === undefined) return call.forward(host)
       if (action !== 'logs') throw hosts.failureOf(host)
       call.response.end(`The log is unknown: ${host.name} is unreachable\n`)
@@ -78,7 +85,7 @@ function start(context: ProxyContext, call: Call, reference = ''): Promise<void>
     if (deployment && isJobTemplate(labels)) {
       const service = composeIdentity(labels)?.service ?? ''
       deployment.stoppedServices.delete(service)
-      delete deployment.state.record.services[service]?.isStopped
+      deployment.jobContainers.noteStart(service)
       return call.send(204)
     }
     const details = await host.engine.call<ContainerDetails>('GET', `/containers/${reference}/json`)
@@ -96,10 +103,21 @@ function start(context: ProxyContext, call: Call, reference = ''): Promise<void>
 function stop(context: ProxyContext, call: Call, reference = '', action = ''): Promise<void> {
   return changeUnlessIntercepted(context, call, reference, action, async ({ host, labels }, deployment) => {
     const identity = composeIdentity(labels)
+    // Docker would refuse to kill a container that does not run. Compose sends the signal to the job's current run itself.
+    const killsJob = action === 'kill' && isJobTemplate(labels)
+    if (killsJob && !endingSignal.test(call.parameter('signal'))) return call.send(204)
     if (identity?.isOneOff === false) deployment?.stoppedServices.add(identity.service)
+    if (killsJob) return call.send(204)
     const reply = await call.open(host)
     await host.engine.containers.untilSaved(reference)
     await call.relay(reply)
+  })
+}
+
+function remove(context: ProxyContext, call: Call, reference = ''): Promise<void> {
+  return changeUnlessIntercepted(context, call, reference, 'remove', async ({ host, labels }, deployment) => {
+    if (isJobTemplate(labels)) await deployment?.jobContainers.noteRemoval(composeIdentity(labels)?.service ?? '')
+    await call.forward(host)
   })
 }
 

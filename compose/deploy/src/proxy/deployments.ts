@@ -73,6 +73,11 @@ export class Deployments {
     }
   }
 
+  /** Whether this process holds the project's lock, or waits for the lock. */
+  isOpen(project: string): boolean {
+    return this.#open.has(project)
+  }
+
   /** Like `change`, for a request of Compose. Unless the command was announced, it may concern any service, so all hosts of the project must be reachable. */
   changeByCompose<T>(project: string, work: (deployment: Deployment) => Promise<T>): Promise<T> {
     return this.change(project, async (deployment) => {

@@ -35,6 +35,7 @@ export function createProxy(cluster: Cluster, open = resourcesOf): DockerProxy {
   const resources = open({ ...cluster, log })
   const context: ProxyContext = {
     ...resources,
+    commandKind: 'unknown',
     warnings: new Set(),
     deployments: new Deployments(resources),
     containers: new ContainerDirectory(resources),

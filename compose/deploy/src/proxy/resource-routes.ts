@@ -10,6 +10,7 @@ import { dataOf } from '../model/placement/project-data.ts'
 import type { LockedProject } from '../operations/projects/locked-project.ts'
 import type { Call, ProxyContext, Route } from './call.ts'
 import { changeUnlessIntercepted } from './container-routes.ts'
+import { removeJobPlaceholders } from './job-view.ts'
 
 export const resourceRoutes: Route[] = [
   [/^GET \/networks\/?$/, async ({ networks }, call) => call.send(200, await networks.list(call.query))],
@@ -102,7 +103,10 @@ async function removeNetwork(context: ProxyContext, call: Call, reference = ''):
       throw new Refusal(`network ${network.Name} belongs to Rollcall, and cannot be removed`)
     }
   }
-  await inProject(context, call, network.Labels, () => context.networks.remove(network.Id, call.query))
+  await inProject(context, call, network.Labels, async () => {
+    if (call.isFromCompose) await removeJobPlaceholders(context, network.Name)
+    await context.networks.remove(network.Id, call.query)
+  })
   call.send(204)
 }
 

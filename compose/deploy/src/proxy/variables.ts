@@ -53,7 +53,7 @@ export async function expandDataKeys(
   project.expandedDataKeys = Object.fromEntries(expanded)
 }
 
-async function interpolate(
+export async function interpolate(
   labels: Record<string, string>,
   project: string,
   directory: string,

@@ -30,7 +30,7 @@ import type { HostDataModes } from '../model/data-modes.ts'
 import type { InspectedVolume, NetworkRequest } from '../model/docker-shapes.ts'
 import { type FailoverPlan, unitNameOf } from '../model/failover/failover-plan.ts'
 import type { StoredPlan } from '../model/failover/released-plan.ts'
-import type { JobPlan } from '../model/jobs/job-plan.ts'
+import { type JobPlan, jobPlaceholderOf } from '../model/jobs/job-plan.ts'
 import { union } from '../model/lists.ts'
 import { BackupCounter } from './backups/backup-counter.ts'
 import { filesDirectoryOf } from './backups/container-descriptions.ts'
@@ -44,6 +44,7 @@ import { mergeHistory } from './histories/history-merge.ts'
 import { withHostLock } from './host-lock.ts'
 import { removeJobFiles, savedOutput, saveJobPlan } from './jobs/job-files.ts'
 import { containerOutput, runContainersOf } from './jobs/run-containers.ts'
+import { RunRequirements } from './jobs/run-requirements.ts'
 import { Mirror } from './mirror/mirror.ts'
 import { MirrorRecords } from './mirror/mirror-records.ts'
 import { removeAllMirrors } from './mirror/standby-data.ts'
@@ -189,11 +190,13 @@ function planOperations(context: RecoveryContext, process: ProcessControl) {
     },
     applyJob: locked(async (plan: JobPlan) => {
       saveJobPlan(files, plan)
+      await new RunRequirements(context, plan).hold()
       await reconcileProcess()
     }),
     removeJob: locked(async (name: JobName) => {
       for (const { Id } of await runContainersOf(engine, name)) await engine.containers.stopAndDiscard(Id)
       removeJobFiles(files, name)
+      await engine.containers.discard(jobPlaceholderOf(name))
       await reconcileProcess()
     }),
     /** The container may be removed during the request. */

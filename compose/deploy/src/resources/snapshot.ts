@@ -4,6 +4,8 @@ import { recoveryService } from 'registry/backup-reports'
 import type { Located } from '../engine/inventory.ts'
 import type { ContainerSummary, EngineInfo, NetworkDetails, Volume } from '../model/docker-shapes.ts'
 import { hidePermit } from '../model/failover/failover-plan.ts'
+import { hasSchedule } from '../model/jobs/job-labels.ts'
+import { jobPlaceholderOf } from '../model/jobs/job-plan.ts'
 import { composeIdentity, isRollcallService } from '../model/labels.ts'
 import { union } from '../model/lists.ts'
 import type { ProjectSnapshot, UpRequest } from '../model/up-inputs.ts'
@@ -60,7 +62,9 @@ export async function snapshotOf(
   ]
   const hasConstraints = Object.values(project.services).some(({ deploy }) => deploy?.placement?.constraints)
   const [images, stamps, engines] = await Promise.all([
-    Promise.all(union(...services.map((name) => imagesOfService(project, name))).map(readImage)),
+    Promise.all(
+      union(...watchedServices({ project, services }).map((name) => imagesOfService(project, name))).map(readImage),
+    ),
     Promise.all(cluster.containers.filter(({ value }) => value.some(isMember)).map(readFiles)),
     hasConstraints ? hosts.collect<EngineInfo>('/info') : [],
   ])
@@ -74,10 +78,29 @@ export async function snapshotOf(
     surroundings: [...surroundingsOf(cluster, project), engines.map(({ value }) => value.Labels)],
     images,
     files: Object.fromEntries(stamps),
+    incompleteJobs: incompleteJobsIn(cluster, project.name),
     recordVersion: keys.projectVersion(project.name),
     recovery: keys.usesRecovery(project.name) ? [keys.backupSettingsVersion, processes] : undefined,
     ownerships: keys.ownerships(project.name),
   }
+}
+
+/** `up` also compares the scheduled jobs that it leaves out. */
+export const watchedServices = ({ project, services }: Pick<UpRequest, 'project' | 'services'>): string[] =>
+  union(
+    services,
+    Object.keys(project.services).filter((name) => hasSchedule(project.services[name]?.labels)),
+  )
+
+/** Without a running placeholder, a host may have lost an image or a network. */
+function incompleteJobsIn({ containers, keys }: ClusterSnapshot, project: string): string[] {
+  return keys.jobs(project).flatMap(([service, job]) => {
+    const placeholder = `/${jobPlaceholderOf({ project, service })}`
+    const prepared = containers
+      .filter(({ value }) => value.some(({ Names, State }) => Names.includes(placeholder) && State === 'running'))
+      .map(({ host }) => host.name)
+    return job && job.missing === undefined && job.hosts.every((host) => prepared.includes(host)) ? [] : service
+  })
 }
 
 function surroundingsOf(

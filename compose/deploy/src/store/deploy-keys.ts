@@ -1,6 +1,7 @@
 /** All keys of deployments at one moment. A version is the index of a key's last change, or 0 for a missing key. */
 import { type Client, textOf } from 'registry/client'
 import type { Index } from 'registry/model'
+import { type JobState, jobNameIn, parseJob } from 'registry/scheduled-jobs'
 import { inRegistry, prefix } from './records.ts'
 
 type Pair = Awaited<ReturnType<Client['kv']['list']>>['value'][number]
@@ -45,6 +46,11 @@ export class DeployKeys {
   usesRecovery(project: string): boolean {
     const record = this.#pairs.get(`projects/${project}`)
     return record !== undefined && /"(recoveryHosts|failovers|scheduledJobs)"/.test(textOf(record))
+  }
+
+  /** The state of an unreadable key is undefined. */
+  jobs(project: string): [service: string, JobState | undefined][] {
+    return this.#below(`jobs/${project}/`).map((pair) => [jobNameIn(pair.Key)?.service ?? '', parseJob(textOf(pair))])
   }
 
   ownerships(project: string): string[] {

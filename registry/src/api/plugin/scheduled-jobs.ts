@@ -34,6 +34,8 @@ export interface JobState {
   requestedRun: string
   /** Newest first. */
   runs: JobRun[]
+  /** By host: what a run would lack there, such as "the volume shop_rows". Hosts of release 0.8.0 keep the field, and report nothing. */
+  missing?: Record<string, string> | undefined
 }
 
 export interface JobRun {
@@ -67,6 +69,7 @@ export function parseJob(text: string): JobState | undefined {
     const { format, ...state } = parseJsonText(text) as JobState & { format: unknown }
     const { plan, schedule, timezone, hosts, since, usedTimes, nextAt, requestedRun, runs } = state
     const texts = [plan, schedule, timezone, ...hosts.values(), ...runs.flatMap(({ host, reason }) => [host, reason])]
+    texts.push(...Object.values(state.missing ?? {}))
     const times = [
       ...usedTimes.flat(),
       ...runs.flatMap(({ scheduledAt, startedAt, endedAt }) => [scheduledAt, startedAt, endedAt]),

@@ -37,6 +37,13 @@ describe('a scheduled job', () => {
       assert.deepEqual(await problemsWith(changes), [])
   })
 
+  it('is a problem while one of its hosts lacks something', async () => {
+    assert.deepEqual(await problemsWith({ missing: { host1: 'the image report' } }), [])
+    const problems = await problemsWith({ missing: { host2: 'the volume shop_rows', host3: 'the image report' } })
+    assert.equal(problems.length, 1)
+    matchSnapshot(problems.join('\n'))
+  })
+
   it('is a problem after a failure or an interruption, and while it is overdue', async () => {
     const nextAt = now - 3_600_000
     const problems = [

@@ -1,4 +1,4 @@
-/** Scheduled jobs whose last run has not succeeded, or whose next run has not started in time. */
+/** Scheduled jobs whose last run has not succeeded, or whose next run lacks something or has not started in time. */
 import { qualifiedName } from '../../api/container-reports.ts'
 import { currentRun, isOverdue, type JobName, type JobState } from '../../api/plugin/scheduled-jobs.ts'
 import { shownText } from '../../api/secrets.ts'
@@ -12,7 +12,7 @@ type Job = JobName & JobState
 
 export function jobProblems({ scheduledJobs }: ClusterState, now: Millis): Problem[] {
   return scheduledJobs.flatMap((job) =>
-    job.isPaused ? [] : [...failure(job), ...(isOverdue(job, now) ? [delay(job)] : [])],
+    job.isPaused ? [] : [...failure(job), ...lack(job), ...(isOverdue(job, now) ? [delay(job)] : [])],
   )
 }
 
@@ -34,6 +34,20 @@ function failure(job: Job): Problem[] {
       detail: shownText(
         `The last run on ${last.host} did not succeed: ${last.reason}. Rollcall does not repeat a run.`,
       ),
+    },
+  ]
+}
+
+function lack(job: Job): Problem[] {
+  const lacking = job.hosts.filter((host) => job.missing?.[host])
+  if (lacking.length === 0) return []
+  const facts = lacking.map((host) => `${host} lacks ${job.missing?.[host]}.`)
+  return [
+    {
+      ...about(job, 'incomplete', 'docker rollcall compose up -d'),
+      tone: lacking[0] === job.hosts[0] ? 'bad' : 'warn',
+      title: `The job ${qualifiedName(job)} cannot run on ${lacking.join(' or ')}`,
+      detail: shownText(`${facts.join(' ')} Deploy the project again from its directory.`),
     },
   ]
 }

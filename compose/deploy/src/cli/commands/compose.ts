@@ -11,8 +11,10 @@ import type { Cluster } from '../../engine/cluster.ts'
 import { discardBackups } from '../../model/backups/removed-backups.ts'
 import { messageOf, Refusal } from '../../model/errors.ts'
 import { hasSchedule } from '../../model/jobs/job-labels.ts'
+import type { Deployment } from '../../operations/projects/deployment.ts'
 import type { ProxyContext } from '../../proxy/call.ts'
 import { runDocker } from '../../proxy/docker-cli.ts'
+import type { CommandKind } from '../../proxy/job-view.ts'
 import { createProxy, type DockerProxy } from '../../proxy/proxy.ts'
 import { adviseAfterUp, type FormerProject, formerProjectOf } from '../sites/site-advice.ts'
 import { warnOfDangers } from '../warnings/dangers.ts'
@@ -109,7 +111,15 @@ const staysAttached = (parsed: ComposeArguments): boolean =>
 const isDetachedUp = (parsed: ComposeArguments): boolean =>
   parsed.command === 'up' && !staysAttached(parsed) && !isSet(parsed, 'dry-run')
 
-async function runCommand(
+/** `kill` applies only to running containers, and a plain `rm` only to stopped containers. */
+function changingKindOf(parsed: ComposeArguments): CommandKind {
+  const { command, operands } = parsed
+  const isPlainRemoval = command === 'rm' && operands.length === 0 && !isSet(parsed, 'stop') && !isSet(parsed, 's')
+  return command === 'kill' || isPlainRemoval ? 'sorting' : 'changing'
+}
+
+/** Like `compose`, with a given proxy and a given Compose. */
+export async function runCommand(
   proxy: DockerProxy,
   { parsed, input, local: reading }: Omit<ComposeCommand, 'args'>,
   run: RunCompose,
@@ -119,6 +129,7 @@ async function runCommand(
   const { command } = parsed
   const creates = creatingCommands.includes(command)
   const changes = creates || changingCommands.includes(command)
+  context.commandKind = changes && !isSet(parsed, 'dry-run') ? changingKindOf(parsed) : 'reading'
   const readAgain = (): Promise<LocalProject> => readLocalProject(parsed, input)
   const review = reading && isDetachedUp(parsed) ? await reviewUp(context, parsed, reading, readAgain) : undefined
   // The other commands also work with only a project name.
@@ -158,7 +169,7 @@ export async function changeProject(
     former = formerProjectOf(deployment.state)
     await requireChangeable(context, deployment, local, parsed)
     if (command === 'down' && parsed.operands.length === 0) deployment.revisions.noteRemoval()
-    if (command === 'down' || command === 'stop') await deployment.jobs.stopRuns(local.services, command === 'down')
+    await prepareJobs(deployment, parsed, local.services)
     if (!creatingCommands.includes(command)) {
       const status = await runCompose()
       if (status === 0 && command === 'down' && (isSet(parsed, 'volumes') || isSet(parsed, 'v')))
@@ -184,6 +195,19 @@ export async function changeProject(
       await adviseAfterUp(context, deployment, local, former)
     })
   return runAttached(proxy, parsed, outcome.preparation, () => runCompose(outcome.scales), warnOfData)
+}
+
+/** Compose acts only on containers, and would stop a job's dependencies before its run. */
+async function prepareJobs(
+  { jobContainers, jobs, state }: Deployment,
+  { command, operands }: ComposeArguments,
+  services: readonly string[],
+): Promise<void> {
+  await jobContainers.restore()
+  for (const service of services.filter((name) => state.record.scheduledJobs?.[name]))
+    if (command === 'down') await jobContainers.noteRemoval(service, { removesRuns: true })
+    else if (command === 'stop') await jobContainers.stop(service)
+  jobs.warnsOfActiveJobs = ['stop', 'down'].includes(command) && operands.length === 0
 }
 
 function runAttached(

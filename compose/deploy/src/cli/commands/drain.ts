@@ -112,6 +112,7 @@ async function drainProject(resources: Resources, project: string, host: Host, o
   try {
     const [ambiguity] = planner.ambiguities()
     if (ambiguity !== undefined) throw new Refusal(ambiguity.message)
+    await deployment.jobContainers.restore()
     const originals = await inspectProject(resources, state)
     const { moves, leftovers } = planDrain(
       await currentInput(deployment, modelOf(state, originals)),

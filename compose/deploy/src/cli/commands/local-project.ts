@@ -11,6 +11,7 @@ import { lenientConfig, readProject } from '../../proxy/docker-cli.ts'
 import { expandDataKeys, modelWith, readVariables } from '../../proxy/variables.ts'
 import { commitOf } from '../../resources/files/checkout.ts'
 import { type ComposeArguments, isSet, requestedScales } from './compose-arguments.ts'
+import { readJobSecrets } from './job-secrets.ts'
 
 export interface LocalProject extends ProjectModel {
   services: string[]
@@ -61,6 +62,7 @@ export async function readLocalProject(parsed: ComposeArguments, input: string |
     !givenFiles && environmentFiles.length === 0 && !process.env.COMPOSE_ENV_FILES && directory !== start
   const bothFiles = [directory, start].map((each) => join(each, '.env')).filter((file) => readsBoth && existsSync(file))
   await expandDataKeys(project, directory, [...environmentFiles, ...bothFiles])
+  if (parsed.command === 'up') await readJobSecrets(project, directory, [...environmentFiles, ...bothFiles])
   for (const [name, count] of requestedScales(parsed)) {
     const service = project.services[name]
     if (service !== undefined) setReplicaCount(service, count)

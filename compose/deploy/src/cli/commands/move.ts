@@ -74,6 +74,7 @@ export async function moveTo(
       await deployment.observe()
       interruption.signal.throwIfAborted()
     }
+    await deployment.jobContainers.restore()
     await moveService(context, { service, target, approve })
   } catch (error) {
     deployment.history.fail(messageOf(error))

@@ -15,7 +15,7 @@ import { imagesOfService } from '../../resources/images/project-images.ts'
 import { chooseVersion } from '../../resources/images/version-choice.ts'
 import { isSameVersion } from '../../resources/images/versions.ts'
 import type { Resources } from '../../resources/resources.ts'
-import { readCluster, snapshotOf } from '../../resources/snapshot.ts'
+import { readCluster, snapshotOf, watchedServices } from '../../resources/snapshot.ts'
 import { composePrograms } from '../access/compose-programs.ts'
 import { readLastUp, removeLastUp, saveLastUp } from '../access/last-up.ts'
 import type { ComposeArguments } from './compose-arguments.ts'
@@ -74,7 +74,7 @@ export async function reviewUp(
 
 function requestOf(local: LocalProject, parsed: ComposeArguments, pluginVersion: string): UpRequest {
   const { project, services, directory, commit, removesFiles } = local
-  const mounts = services.map((name) => projectMountsOf(project, directory, name))
+  const mounts = watchedServices(local).map((name) => projectMountsOf(project, directory, name))
   const sources = union(mounts.flat().map(({ path }) => resolve(directory, path)))
   const hasLabel = (label: string): boolean => services.some((name) => project.services[name]?.labels?.[label])
   const stamp = localStampOf(sources)

@@ -6,6 +6,7 @@ import { composeIdentity, pathsLabel } from '../../model/labels.ts'
 import type { HostContainer } from '../../model/observed-record.ts'
 import { listOf } from '../../model/placement/wording.ts'
 import { failoverWarnings } from '../../operations/failover/standby-choices.ts'
+import { containersWithOldSecrets, warnOfJobsLeftBehind } from '../../operations/jobs/outdated-jobs.ts'
 import type { Deployment } from '../../operations/projects/deployment.ts'
 import { type PendingWork, pendingSteps } from '../../operations/projects/pending-work.ts'
 import { containersOf, type ProjectState } from '../../operations/projects/project-state.ts'
@@ -74,7 +75,11 @@ async function apply(command: UpCommand, deployment: Deployment): Promise<Applie
   const former = formerProjectOf(deployment.state)
   await requireChangeable(context, deployment, local, parsed)
   const [pending] = await Promise.all([skipFinishedWork(command, deployment), deployment.planner.survey()])
+  await deployment.jobContainers.restore()
+  deployment.jobContainers.expectsStarts = !isSet(parsed, 'no-start')
   const placed = await placeAndAnnounce(context, deployment, local, parsed)
+  const outdatedJobs = await containersWithOldSecrets(deployment, local.project, local.services)
+  context.images.composeLabels.outdatedIds.push(...outdatedJobs)
   const result = await updateContainers(command, deployment, placed)
   await recordContainers(command, deployment, result, pending)
   // A service may have failed because it has lost its data.
@@ -151,7 +156,7 @@ async function recordContainers(
     ),
   )
   warnOfUncoveredData(deployment, local)
-  deployment.jobs.warnOfInactiveProfiles(local.project)
+  await warnOfJobsLeftBehind(context, deployment, local, isSet(parsed, 'no-recreate') ? [] : local.services)
   if (review === undefined || isSet(parsed, 'no-recreate') || isSet(parsed, 'no-start')) return
   // Otherwise the next command would record the images of the new containers.
   const images = deployment.history.hasAttempts && context.images.versions.recordProject(state.name)

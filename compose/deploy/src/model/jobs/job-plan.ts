@@ -15,6 +15,12 @@ export interface JobPlan extends JobName {
   injectedFiles: InjectedFile[]
 }
 
+export const jobPlaceholderPrefix = 'rollcall-job-'
+
+/** The name of the container that keeps a job's images and networks on a host. */
+export const jobPlaceholderOf = ({ project, service }: JobName): string =>
+  `${jobPlaceholderPrefix}${project}.${service}`
+
 /** A job in the record of its project. */
 export interface JobAssignment {
   /** The hosts that may have a plan. */

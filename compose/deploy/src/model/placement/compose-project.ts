@@ -14,8 +14,8 @@ export interface ComposeProject {
       labels?: Record<string, string>
     }
   >
-  configs?: Record<string, { file?: string; environment?: string; external?: boolean }>
-  secrets?: Record<string, { file?: string; environment?: string; external?: boolean }>
+  configs?: Record<string, ComposeSecret>
+  secrets?: Record<string, ComposeSecret>
   /** What Compose has printed while it resolved the project. */
   warnings?: string
   /** See `settingsOf`. */
@@ -94,4 +94,13 @@ export interface ComposeNetwork {
   enable_ipv4?: boolean
   enable_ipv6?: boolean
   ipam?: { driver?: string; config?: object[] }
+}
+
+/** A secret or a config. */
+export interface ComposeSecret {
+  file?: string
+  environment?: string
+  /** For a scheduled job, the plugin also puts the value of the variable `environment` here. */
+  content?: string
+  external?: boolean
 }

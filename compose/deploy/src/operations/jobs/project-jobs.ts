@@ -5,14 +5,16 @@ import type { JobState } from 'registry/scheduled-jobs'
 import type { Host } from '../../engine/hosts.ts'
 import { messageOf, Refusal } from '../../model/errors.ts'
 import { unitsWith } from '../../model/failover/failover-records.ts'
-import { hasSchedule, isJobTemplate, runLabel } from '../../model/jobs/job-labels.ts'
-import type { JobPlan } from '../../model/jobs/job-plan.ts'
+import { isJobTemplate } from '../../model/jobs/job-labels.ts'
+import { type JobPlan, jobPlaceholderOf } from '../../model/jobs/job-plan.ts'
 import { Schedule } from '../../model/jobs/schedule.ts'
 import { union } from '../../model/lists.ts'
-import type { ComposeProject } from '../../model/placement/compose-project.ts'
+import { serviceRecordIn } from '../../model/observed-record.ts'
 import type { KeptMount } from '../../model/revision.ts'
+import { notesIn } from '../../model/service-notes.ts'
 import type { Resources } from '../../resources/resources.ts'
-import { changeJob } from '../../store/job-records.ts'
+import { changeJob, readJob } from '../../store/job-records.ts'
+import { inRegistry } from '../../store/records.ts'
 import { readRevisions } from '../../store/revision-records.ts'
 import { serviceOf } from '../backups/backed-up-data.ts'
 import { hasRecoveryProcess, planHashOf } from '../backups/host-processes.ts'
@@ -23,40 +25,23 @@ import { specificationOf } from '../relocation/specification.ts'
 import { currentInput } from '../relocation/suitability.ts'
 import { fingerprintOf, keepImages, namesById } from '../revisions/capture.ts'
 import type { ProjectWithRevisions } from '../revisions/project-revisions.ts'
+import type { JobContainers } from './job-containers.ts'
 import { type JobSource, jobHostsOf, prepareJobHost, scheduleOf, unableJobHost } from './job-plans.ts'
 
 export class ProjectJobs {
   readonly failures: string[] = []
-  /** Repairs the plans, images and networks that a host has lost. */
+  /** Repairs the plans that a host has lost. */
   replacesPlans = false
+  /** Set by a command that stops the whole project. */
+  warnsOfActiveJobs = false
   readonly #resources: Resources
   readonly #deployment: ProjectWithRevisions
+  readonly #containers: JobContainers
 
-  constructor(resources: Resources, deployment: ProjectWithRevisions) {
+  constructor(resources: Resources, deployment: ProjectWithRevisions, containers: JobContainers) {
+    this.#containers = containers
     this.#resources = resources
     this.#deployment = deployment
-  }
-
-  /** Compose leaves one-off containers running. @param removes frees the networks and volumes at once, and loses the output */
-  async stopRuns(services: readonly string[], removes: boolean): Promise<void> {
-    for (const { host, container } of this.#deployment.state.containers) {
-      if (!(runLabel in container.Labels) || !services.includes(serviceOf(container))) continue
-      const { containers } = this.#deployment.reachableHost(host, serviceOf(container)).engine
-      if (removes) await containers.stopAndDiscard(container.Id)
-      else await containers.stop(container.Id).catch((error) => error.status === 404 || Promise.reject(error))
-    }
-  }
-
-  /** A service for `compose run` often has a profile, which keeps `up` from creating its container. */
-  warnOfInactiveProfiles({ services }: ComposeProject): void {
-    const { state } = this.#deployment
-    for (const [name, { labels, profiles: [profile] = [] }] of Object.entries(services)) {
-      const isDeployed = state.record.scheduledJobs?.[name] !== undefined || containersOf(state, name).length > 0
-      if (profile !== undefined && hasSchedule(labels) && !isDeployed)
-        this.#deployment.warnEachTime(
-          `the job ${name} is in the profile ${profile}, and is not deployed. To schedule the job, remove the profile, or run "docker rollcall compose up -d ${name}".`,
-        )
-    }
   }
 
   /** Call after the standbys have their plans. Never fails. */
@@ -70,7 +55,10 @@ export class ProjectJobs {
     for (const service of union(scheduled, Object.keys(state.record.scheduledJobs ?? {})))
       try {
         originals ??= await inspectProject(this.#resources, state)
-        await (scheduled.includes(service) ? this.#arrange(service, originals) : this.#withdraw(service))
+        if (scheduled.includes(service)) await this.#arrange(service, originals)
+        else if (await this.#hasEnded(service)) await this.#withdraw(service)
+        else await this.#followStops(service)
+        this.#report(service)
       } catch (error) {
         this.#fail(`cannot update the schedule of ${service}: ${messageOf(error)}`)
       }
@@ -83,28 +71,38 @@ export class ProjectJobs {
     const template = originals.find(
       ({ identity, summary }) => identity.service === service && isJobTemplate(summary.Labels),
     ) as Original
+    const job = await this.#followStops(service)
     const { hasChanged, isStopped = false } = state.record.services[service] ?? {}
-    const job = await this.#change(service, (former) => (former && isStopped ? { ...former, isPaused: true } : former))
     const entry = (await readRevisions(this.#resources.registry, state.name)).revisions.at(-1)?.services[service]
-    const isUndeployed = hasChanged && entry?.fingerprint !== fingerprintOf(containersOf(state, service))
+    const isUndeployed =
+      hasChanged &&
+      (entry?.fingerprint !== fingerprintOf(containersOf(state, service)) ||
+        (await this.#containers.hasOtherSecrets(service)))
     // A job that has moved must not run on its previous host.
-    if (isUndeployed && (job?.hosts.includes(template.host.name) ?? true))
-      return deployment.warn(
+    const mayKeepPlans = job?.hosts.includes(template.host.name) ?? true
+    const keepPlans = (): void =>
+      deployment.warn(
         `the job ${service} ${job ? 'keeps its previous version' : 'has no schedule'} until "up" succeeds.`,
       )
+    if (isUndeployed && mayKeepPlans) return keepPlans()
     const names = await jobHostsOf(deployment, await currentInput(deployment, modelOf(state, originals)), template)
     const hosts = this.#observed(names)
     const unit = unitsWith(state.record, service)[0]?.[0]
     const hash = planHashOf([entry?.hash, template.summary.Id, unit, names.toSorted(), isStopped])
     const isCurrent =
       hash === state.record.scheduledJobs?.[service]?.hash &&
-      hosts.every((host) => job?.hosts.includes(host.name) && hasRecoveryProcess(state, host))
+      job?.missing === undefined &&
+      hosts.every((host) => job?.hosts.includes(host.name) && this.#isPrepared(host, service))
     if (isCurrent && !this.replacesPlans) return this.#release(service, job)
     for (const name of names.filter((each) => state.unobservedHosts.includes(each)))
       deployment.warn(
         `${name} is unreachable, and cannot run the job ${service}. When ${name} is back, run "docker rollcall protect ${state.name}".`,
       )
     const source = await this.#sourceOf(template, originals)
+    // Newer releases of Compose write the secrets only when they start the container.
+    const { injectedPaths = [] } = notesIn(template.summary.Labels) ?? {}
+    if (source.specification.injectedFiles.length < injectedPaths.length && !isStopped && mayKeepPlans)
+      return keepPlans()
     const former = state.record.scheduledJobs?.[service]?.hosts
     const assignment = {
       hosts: union(
@@ -120,6 +118,54 @@ export class ProjectJobs {
     const updated = await this.#replacePlans(source, hosts, unit, isStopped)
     assignment.hash = hash
     await this.#release(service, updated)
+  }
+
+  /** A host of release 0.8.0 has no placeholders, so each deployment gives that host the images and networks again. */
+  #isPrepared(host: Host, service: string): boolean {
+    const { state } = this.#deployment
+    const name = `/${jobPlaceholderOf({ project: state.name, service })}`
+    const hasPlaceholder = state.otherContainers.some(
+      (each) => each.host === host && each.value.Names.includes(name) && each.value.State === 'running',
+    )
+    return hasPlaceholder && hasRecoveryProcess(state, host)
+  }
+
+  /** Pauses or resumes the schedule, whichever plans the hosts have. Only a start resumes a schedule. */
+  async #followStops(service: string): Promise<JobState | undefined> {
+    const { isStopped = false } = this.#deployment.state.record.services[service] ?? {}
+    const job = await this.#change(service, (former) =>
+      former && isStopped && !former.isPaused ? { ...former, isPaused: true } : former,
+    )
+    if (!job?.isPaused) return job
+    if (isStopped || !this.#containers.isStarted(service)) {
+      serviceRecordIn(this.#deployment.state.record, service).isStopped = true
+      return job
+    }
+    const now = await this.#timeOf(this.#observed(job.hosts))
+    return this.#change(
+      service,
+      (former) => former && { ...former, ...withPlan(former, { ...former, id: former.plan }, now), isPaused: false },
+    )
+  }
+
+  /** The hosts follow their own clocks. With the median, one wrong clock neither delays the first run nor starts a run now. */
+  async #timeOf(hosts: readonly Host[]): Promise<Millis> {
+    const clocks = await Promise.all(hosts.map((host) => this.#deployment.recovery.call(host, 'now')))
+    // This machine's clock only breaks a tie.
+    if (clocks.length % 2 === 0) clocks.push(Date.now())
+    return clocks.sort((a, b) => a - b)[Math.floor(clocks.length / 2)] as Millis
+  }
+
+  #report(service: string): void {
+    const { record } = this.#deployment.state
+    if (record.scheduledJobs?.[service] === undefined || this.#containers.isRemoved(service)) return
+    const fault = this.#containers.faults.get(service)
+    if (record.services[service]?.isStopped) return
+    if (fault) this.#fail(`cannot update the job ${service}: ${fault.replace(/\.$/, '')}.`)
+    if (this.warnsOfActiveJobs)
+      this.#deployment.warn(
+        `the job ${service} keeps its schedule, because Compose has left the service out. To pause the job, run "docker rollcall compose stop ${service}".`,
+      )
   }
 
   async #sourceOf(template: Original, originals: readonly Original[]): Promise<JobSource> {
@@ -141,37 +187,37 @@ export class ProjectJobs {
     const { template, specification } = source
     const { project, service } = template.identity
     const plan = { id: randomBytes(8).toString('hex'), project, service, unit, ...scheduleOf(template) }
-    const prepared: string[] = []
-    const clocks = [Date.now()]
+    const prepared: Host[] = []
     for (const host of hosts)
       try {
         if (!(await recovery.knowingJobs()).includes(host)) throw new Refusal(unableJobHost(service, host.name))
         const request = await prepareJobHost(this.#resources, deployment, source, host)
         await recovery.call(host, 'applyJob', { ...plan, request, injectedFiles: specification.injectedFiles })
-        clocks.push(await recovery.call(host, 'now'))
-        prepared.push(host.name)
+        prepared.push(host)
       } catch (error) {
         const message = `${host.name} cannot run the job ${service}: ${messageOf(error)}`
         if (host === template.host || unit) this.#fail(message)
         else deployment.warn(message)
       }
-    // With the median, one wrong clock neither delays the first run nor starts a run now.
-    const now = clocks.sort((a, b) => a - b)[Math.floor(clocks.length / 2)] as Millis
+    const now = await this.#timeOf(prepared)
+    const changes = { hosts: prepared.map(({ name }) => name), isPaused, missing: undefined }
     await deployment.confirmLock()
-    return this.#change(service, (former) => ({ ...withPlan(former, plan, now), hosts: prepared, isPaused }))
+    return this.#change(service, (former) => ({ ...withPlan(former, plan, now), ...changes }))
+  }
+
+  /** For a job without a container. A job outlasts a prune, an unreachable or abandoned host, and a takeover. */
+  async #hasEnded(service: string): Promise<boolean> {
+    const { state } = this.#deployment
+    if (containersOf(state, service).length > 0) return true
+    if (state.record.containers.some((each) => serviceOf(each) === service)) return false
+    if (this.#containers.isRemoved(service)) return true
+    const { registry } = this.#resources
+    const { state: job } = await inRegistry(() => readJob(registry, { project: state.name, service }))
+    return !job || (await readRevisions(registry, state.name)).revisions.at(-1)?.services[service] === undefined
   }
 
   async #withdraw(service: string): Promise<void> {
-    const { state } = this.#deployment
-    const { containers } = state.record
-    // The container is on an unreachable host, or a takeover is creating the container.
-    const mayExist =
-      containers.some((each) => serviceOf(each) === service) || unitsWith(state.record, service).length > 0
-    if (mayExist && containersOf(state, service).length === 0) return
-    // The usual host was abandoned. The other hosts keep running the job until the container is recreated.
-    const isLost = state.record.services[service] && Object.keys(state.record.services[service].replicas).length === 0
-    if (isLost && (await readRevisions(this.#resources.registry, state.name)).revisions.at(-1)?.services[service])
-      return
+    const { containers } = this.#deployment.state.record
     await this.#change(service, (former) => {
       if (former && containers.length > 0)
         this.#deployment.warn(

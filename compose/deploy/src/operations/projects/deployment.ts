@@ -15,6 +15,7 @@ import { lockProject, type ProjectLock } from '../../store/project-lock.ts'
 import { ProjectBackups } from '../backups/project-backups.ts'
 import { cleanUpAfterUp } from '../cleanup/after-up.ts'
 import { ProjectFailover } from '../failover/project-failover.ts'
+import { JobContainers } from '../jobs/job-containers.ts'
 import { ProjectJobs } from '../jobs/project-jobs.ts'
 import { ProjectRevisions } from '../revisions/project-revisions.ts'
 import { recoverReplacements } from '../updates/recovery.ts'
@@ -65,6 +66,7 @@ export class Deployment extends LockedProject {
   readonly revisions: ProjectRevisions
   readonly failover: ProjectFailover
   readonly backups: ProjectBackups
+  readonly jobContainers: JobContainers
   readonly jobs: ProjectJobs
   readonly modes: RecordedModes
   readonly retention: RecordedRetention
@@ -90,7 +92,8 @@ export class Deployment extends LockedProject {
     this.revisions = new ProjectRevisions(resources, this, lock?.session)
     this.failover = new ProjectFailover(resources, this)
     this.backups = new ProjectBackups(resources, this)
-    this.jobs = new ProjectJobs(resources, this)
+    this.jobContainers = new JobContainers(resources, this)
+    this.jobs = new ProjectJobs(resources, this, this.jobContainers)
     this.modes = new RecordedModes(resources, this)
     this.retention = new RecordedRetention(this)
   }
@@ -103,7 +106,7 @@ export class Deployment extends LockedProject {
     let awaitsHosts = false
     try {
       const observation = await this.observe()
-      this.#recordStops()
+      await this.jobContainers.conclude(this.#recordStops())
       const revision = await this.revisions.conclude(observation)
       const standbys = await this.failover.choose(revision)
       const backups = await during('Updating the backup schedules', () => this.backups.conclude(standbys))
@@ -136,13 +139,14 @@ export class Deployment extends LockedProject {
     )
   }
 
-  /** Compose also stops the containers that it replaces, and their dependents. */
-  #recordStops(): void {
-    for (const service of this.history.hasAttempts ? [] : this.stoppedServices) {
+  /** Compose also stops the containers that it replaces, and their dependents. @returns the services that a user has stopped */
+  #recordStops(): string[] {
+    const stopped = [...(this.history.hasAttempts ? [] : this.stoppedServices)].filter((service) => {
       const own = containersOf(this.state, service)
-      if (own.length > 0 && own.every(({ container }) => container.State !== 'running'))
-        serviceRecordIn(this.state.record, service).isStopped = true
-    }
+      return own.length > 0 && own.every(({ container }) => container.State !== 'running')
+    })
+    for (const service of stopped) serviceRecordIn(this.state.record, service).isStopped = true
+    return stopped
   }
 }
 

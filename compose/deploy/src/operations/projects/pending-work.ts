@@ -59,7 +59,7 @@ export function pendingWork(request: UpRequest, snapshot: ProjectSnapshot, last:
   const hasRecovery = request.asksForBackups || snapshot.recovery !== undefined
   const hasFailover = request.asksForFailover || snapshot.ownerships.length > 0
   return {
-    containers: [...new Set([...changed, ...unsettled, ...orphans])].sort(),
+    containers: [...new Set([...changed, ...unsettled, ...orphans, ...snapshot.incompleteJobs])].sort(),
     images,
     files,
     revision,

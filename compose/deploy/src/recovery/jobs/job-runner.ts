@@ -26,6 +26,11 @@ export interface JobHost {
   heldHosts(): Promise<string[]>
   /** False while a command changes the project, or while another host has the job's data. */
   mayStart(): Promise<boolean>
+  /**
+   * Keeps the images and networks of the runs from a prune, or else releases them.
+   * @returns what a run lacks, or ''. Undefined while a command changes the project
+   */
+  holdRequirements(isNeeded: boolean): Promise<string | undefined>
   /** Runs are named by their IDs. */
   containers: {
     outcomes(): Promise<Map<string, RunOutcome>>
@@ -41,6 +46,7 @@ const keptRunsMax = 10
 /** A host is also away for a moment while its agent restarts. */
 const absenceTimeout: Millis = 30_000
 const dependencyTimeout: Millis = 120_000
+const requirementsInterval: Millis = 30_000
 
 export const interruption = (reason: string): RunOutcome => ({ result: 'interrupted', reason, endedAt: 0 })
 
@@ -52,6 +58,7 @@ export class JobRunner {
   readonly #waits = new Map<string, Millis>()
   /** Spares Docker the requests between runs. */
   #mayHaveContainers = true
+  #requirementsCheckedAt: Millis = -Infinity
 
   constructor(host: JobHost, plan: JobRunner['plan']) {
     this.plan = plan
@@ -63,7 +70,8 @@ export class JobRunner {
   async step(): Promise<void> {
     const host = this.#host
     const { state, index } = await host.read()
-    if (state === undefined) return
+    const hasReported = await this.#checkRequirements({ state, index })
+    if (state === undefined || hasReported) return
     const current = currentRun(state)
     const outcomes = this.#mayHaveContainers ? await host.containers.outcomes() : new Map<string, RunOutcome>()
     const runs = await Promise.all(state.runs.map((run) => this.#observed(run, outcomes.get(run.id))))
@@ -89,6 +97,20 @@ export class JobRunner {
     if ((await host.availableHosts()).includes(run.host)) this.#waits.delete(run.id)
     else if (this.#hasWaited(run.id, absenceTimeout)) return { ...run, ...interruption('the host became unreachable') }
     return run
+  }
+
+  /** A host that has missed a deployment has an outdated plan. @returns whether this host has tried to change the state */
+  async #checkRequirements({ state, index }: StoredJob): Promise<boolean> {
+    const host = this.#host
+    if (Math.abs(host.now() - this.#requirementsCheckedAt) < requirementsInterval) return false
+    const lack = await host.holdRequirements(state?.plan === this.plan.id)
+    if (lack === undefined) return false
+    const { [host.name]: reported = '', ...others } = state?.missing ?? {}
+    const missing = lack ? { ...others, [host.name]: lack } : others
+    const changed = state &&
+      lack !== reported && { ...state, missing: Object.keys(missing).length > 0 ? missing : undefined }
+    if (!changed || (await host.write(changed, index))) this.#requirementsCheckedAt = host.now()
+    return Boolean(changed)
   }
 
   /** Only the clock of one host counts at a time. */

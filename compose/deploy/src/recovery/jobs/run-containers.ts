@@ -1,23 +1,20 @@
 /** The containers of one job's runs on this host. */
-import fs from 'node:fs'
 import { PassThrough } from 'node:stream'
-import { isNeverData } from 'registry/data-paths'
+import { finishedLabel } from 'registry/container-reports'
 import type { JobName } from 'registry/scheduled-jobs'
 import { createWithNetworks, injectFiles } from '../../engine/container-creation.ts'
 import type { Engine } from '../../engine/engine.ts'
 import { Channel, ChannelClosed } from '../../helper/channel.ts'
-import { MountTable } from '../../helper/files/mount-table.ts'
 import type { ContainerDetails, ContainerSummary } from '../../model/docker-shapes.ts'
 import { messageOf } from '../../model/errors.ts'
-import { projectsDirectory } from '../../model/host-paths.ts'
+import { alwaysRestarts } from '../../model/jobs/finished-jobs.ts'
 import { runLabel } from '../../model/jobs/job-labels.ts'
 import type { JobPlan } from '../../model/jobs/job-plan.ts'
-import { composeIdentity, projectLabel } from '../../model/labels.ts'
-import { requestedMounts } from '../../model/requested-project.ts'
+import { composeIdentity, projectLabel, takeoverLabel } from '../../model/labels.ts'
 import type { RecoveryContext } from '../context.ts'
-import { pathBelow } from '../recovery-files.ts'
 import { saveOutput } from './job-files.ts'
 import { interruption, type RunOutcome } from './job-runner.ts'
+import { RunRequirements } from './run-requirements.ts'
 
 const outputLimits = { lines: 1000, bytes: 256_000 }
 /** Docker gives this status to the containers that ran when the host lost its power. */
@@ -28,12 +25,14 @@ const containerNameOf = ({ project, service }: JobName, run: string): string => 
 export class RunContainers {
   readonly #context: RecoveryContext
   readonly #plan: JobPlan
+  readonly #requirements: RunRequirements
   /** The last run that is known to have run since the host's boot. */
   #liveRun = ''
 
   constructor(context: RecoveryContext, plan: JobPlan) {
     this.#context = context
     this.#plan = plan
+    this.#requirements = new RunRequirements(context, plan)
   }
 
   async outcomes(): Promise<Map<string, RunOutcome>> {
@@ -50,20 +49,25 @@ export class RunContainers {
 
   /** Covers the dependencies on this host, which start at the same time as a missed run after a reboot or a takeover. */
   async areDependenciesReady(): Promise<boolean> {
+    const { containers } = this.#context.engine
     const { project, request } = this.#plan
     const entries = request.Labels['com.docker.compose.depends_on']?.split(',') ?? []
-    const services = entries.flatMap((entry) => /^(.+):service_(started|healthy)/.exec(entry)?.[1] ?? [])
-    const containers = await this.#context.engine.containers.list({ label: [`${projectLabel}=${project}`] })
-    return containers.every(({ Labels, State, Status }) => {
+    const conditions = new Map(entries.map((entry) => entry.split(':', 2) as [string, string]))
+    for (const { Id, Labels } of await containers.list({ label: [`${projectLabel}=${project}`] })) {
       const { service = '', isOneOff } = composeIdentity(Labels) ?? {}
-      return isOneOff || !services.includes(service) || (State === 'running' && !/starting|unhealthy/.test(Status))
-    })
+      const condition = isOneOff ? undefined : conditions.get(service)
+      const details = condition && (await containers.find(Id))
+      if (details && !meetsCondition(details, condition)) return false
+    }
+    return true
   }
 
   async create(run: string): Promise<void> {
     const { engine } = this.#context
     const { request, injectedFiles } = structuredClone(this.#plan)
-    await this.#requireMounts()
+    const [missing] = await this.#requirements.missingMounts()
+    if (missing) throw new Error(`${missing} is missing`)
+    await this.#requirements.restoreTags()
     Object.assign(request.Labels, { [runLabel]: run, 'com.docker.compose.slug': run })
     const { Id } = await createWithNetworks(
       engine,
@@ -88,20 +92,6 @@ export class RunContainers {
     await engine.containers.discard(name)
   }
 
-  /** Docker would create an empty replacement. */
-  async #requireMounts(): Promise<void> {
-    const { engine, root } = this.#context
-    const table = new MountTable(root)
-    const isPerHost = this.#plan.request.Labels['rollcall.data'] === 'per-host'
-    for (const { type, source, read_only } of requestedMounts(this.#plan.request)) {
-      if (type === 'volume' && source && !(await engine.volumes.find(source)))
-        throw new Error(`the volume ${source} is missing`)
-      const mustExist = read_only ? source.startsWith(`${projectsDirectory}/`) : !isPerHost && !isNeverData(source)
-      if (type !== 'bind' || !mustExist || table.isOnNetwork(table.resolve(source))) continue
-      if (!fs.existsSync(pathBelow(root, source))) throw new Error(`${source} is missing`)
-    }
-  }
-
   #outcomeOf(run: string, { State }: ContainerDetails): RunOutcome {
     const { Status, Running, ExitCode, OOMKilled, Error: error, FinishedAt = '' } = State
     if (Running) return { result: 'running', reason: '', endedAt: 0 }
@@ -115,6 +105,17 @@ export class RunContainers {
       endedAt,
     }
   }
+}
+
+/** @param condition from `depends_on` */
+function meetsCondition({ State, Config, HostConfig }: ContainerDetails, condition: string): boolean {
+  if (condition === 'service_completed_successfully') return !State.Running
+  if (State.Status === 'running')
+    return condition !== 'service_healthy' || (State.Health?.Status ?? 'healthy') === 'healthy'
+  if (condition === 'service_healthy' || alwaysRestarts(HostConfig) || State.Error) return false
+  // A move, a restore and a takeover do not start a container that has done its work.
+  if (State.Status === 'created') return [finishedLabel, takeoverLabel].some((label) => label in (Config.Labels ?? {}))
+  return State.Status === 'exited' && State.ExitCode === 0
 }
 
 export const runContainersOf = ({ containers }: Engine, { project, service }: JobName): Promise<ContainerSummary[]> =>

@@ -8,6 +8,7 @@ import { parseJsonText } from 'registry/json-text'
 import { jobHoldsPrefix, jobKey, jobText } from 'registry/scheduled-jobs'
 import { messageOf } from '../../model/errors.ts'
 import type { JobPlan } from '../../model/jobs/job-plan.ts'
+import { listOf } from '../../model/placement/wording.ts'
 import type { ProjectRecord } from '../../model/project-record.ts'
 import { readJob } from '../../store/job-records.ts'
 import { readOwnership } from '../../store/ownership-records.ts'
@@ -16,6 +17,7 @@ import type { WithAgent } from '../local-agent.ts'
 import { readJobPlan } from './job-files.ts'
 import { type JobHost, JobRunner } from './job-runner.ts'
 import { RunContainers } from './run-containers.ts'
+import { RunRequirements } from './run-requirements.ts'
 
 interface LocalJob {
   runner?: JobRunner
@@ -67,9 +69,20 @@ export class ScheduledJobs {
       write: (state, cas) => withAgent(({ kv }) => kv.put(jobKey(plan), jobText(state), { cas })),
       availableHosts: () => withAgent(availableHosts),
       heldHosts: () => withAgent(heldHosts),
-      mayStart: () => withAgent((client) => mayStart(client, host, plan)),
+      mayStart: () => withAgent(async (client) => !(await isChanging(client, plan)) && hasData(client, host, plan)),
+      holdRequirements: (isNeeded) => this.#holdRequirements(plan, isNeeded),
       containers: new RunContainers(this.#context, plan),
     }
+  }
+
+  async #holdRequirements(plan: JobPlan, isNeeded: boolean): Promise<string | undefined> {
+    if (await this.#withAgent((client) => isChanging(client, plan))) return undefined
+    const requirements = new RunRequirements(this.#context, plan)
+    if (!isNeeded) return requirements.release().then(() => '')
+    const missing = await requirements.hold()
+    if (await this.#withAgent((client) => hasData(client, this.#context.host, plan)))
+      missing.push(...(await requirements.missingMounts()))
+    return missing.length > 0 ? listOf(missing).slice(0, 400) : ''
   }
 }
 
@@ -87,12 +100,14 @@ async function heldHosts({ kv }: Client): Promise<string[]> {
   return value.flatMap(({ Key, Session }) => (Session && Key.slice(jobHoldsPrefix.length).split('/')[0]) || [])
 }
 
-async function mayStart(client: Client, host: string, { project, unit }: JobPlan): Promise<boolean> {
-  const { kv } = client
-  if ((await kv.get(lockPrefix + project, { consistent: true })).value?.Session) return false
+async function isChanging({ kv }: Client, { project }: JobPlan): Promise<boolean> {
+  if ((await kv.get(lockPrefix + project, { consistent: true })).value?.Session) return true
   const record = await kv.text(projectRecordsPrefix + project, { consistent: true })
   const { move, restore } = parseJsonText(record ?? '{}') as Partial<ProjectRecord>
-  if (move || restore) return false
+  return Boolean(move || restore)
+}
+
+async function hasData(client: Client, host: string, { project, unit }: JobPlan): Promise<boolean> {
   if (unit === undefined) return true
   const { ownership } = await readOwnership(client, project, unit)
   return ownership?.owner === host && !ownership.isStarting && !ownership.isHandingOver

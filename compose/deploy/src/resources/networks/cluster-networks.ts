@@ -12,6 +12,7 @@ import type { Host } from '../../engine/hosts.ts'
 import type { ContainerSummary, NetworkDetails, NetworkRequest } from '../../model/docker-shapes.ts'
 import { PluginError, Refusal } from '../../model/errors.ts'
 import { placeholderPrefix } from '../../model/failover/failover-plan.ts'
+import { jobPlaceholderPrefix } from '../../model/jobs/job-plan.ts'
 import { projectLabel } from '../../model/labels.ts'
 import { listOf } from '../../model/placement/wording.ts'
 import { SerialQueues } from '../../model/serial-queues.ts'
@@ -126,7 +127,7 @@ export class ClusterNetworks {
       const reachable = (await this.#cluster.hosts.reachable()).map((host) => host.name)
       for (const [host, { endpoints }] of isSpanning ? await this.#registry.announcements() : []) {
         const isUsed = endpoints.some(
-          (each) => id.startsWith(each.network) && each.address !== '' && !each.name.startsWith(placeholderPrefix),
+          (each) => id.startsWith(each.network) && each.address !== '' && !isPlaceholder(each.name),
         )
         if (isUsed && !reachable.includes(host) && this.#cluster.hosts.all.some((each) => each.name === host))
           users.push(`${host}, which is unreachable`)
@@ -204,6 +205,9 @@ export function findNetwork(networks: readonly Network[], reference: string): Ne
   if (other !== undefined) throw new PluginError(400, `network ${reference} is ambiguous`)
   return found
 }
+
+const isPlaceholder = (name: string): boolean =>
+  [placeholderPrefix, jobPlaceholderPrefix].some((prefix) => name.startsWith(prefix))
 
 /** Includes stopped containers. */
 export function containersIn({ engine }: Host, name: string): Promise<ContainerSummary[]> {

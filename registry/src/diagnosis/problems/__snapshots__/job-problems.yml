@@ -1,3 +1,5 @@
+a scheduled job is a problem while one of its hosts lacks something:
+  - The job shop-report cannot run on host2 or host3. host2 lacks the volume shop_rows. host3 lacks the image report. Deploy the project again from its directory. $ docker rollcall compose up -d
 a scheduled job is a problem after a failure or an interruption, and while it is overdue:
   - |-
     The job shop-report has failed. The last run on host2 did not succeed: exit status 1. Rollcall does not repeat a run. $ docker rollcall jobs logs shop report 0123456789ab
