@@ -37,6 +37,7 @@
 #   scripts/soak.sh docker-histories [SEEDS [--steps N]]  the same on three Docker hosts (default 1-10, with 5 steps; as root)
 #   scripts/soak.sh backup-months [SEEDS]  120 simulated days of backups with growth, full disks, outages, wrong clocks, handovers and a lying sender (default 1-200)
 #   scripts/soak.sh host-sequences [SEEDS]  random `init` and `host` commands on doubles, with lost connections and failing hosts (default 1-200)
+#   scripts/soak.sh job-sequences [SEEDS]  random Compose commands, edits, prunes and takeovers on doubles, each minute's scheduled jobs compared with a model (default 1-200)
 #   scripts/soak.sh history-bugs [SEEDS [NAME]]  the histories, those months and those commands find each planted bug, and after how many seeds
 #   scripts/soak.sh mirrors [SEEDS [--on ext4|xfs] [--rounds N] [--data ordinary|modes]]  random changes, uploads, settings, crashes and full disks, each mirror compared with its original (default 1-200; --on adds power cuts, as root)
 #   scripts/soak.sh mirror-bugs [SEEDS [NAME]]  those histories find each planted bug (default 1-40; as root)
@@ -185,6 +186,7 @@ soak() {
       ;;
     backup-months) node scripts/soak/backup-months.ts "${count:-1-200}" ;;
     host-sequences) node scripts/soak/host-sequences.ts "${count:-1-200}" ;;
+    job-sequences) node scripts/soak/job-sequences.ts "${count:-1-200}" ;;
     history-bugs) node scripts/soak/history-bugs.ts "${@:2}" ;;
     mirrors)
       [[ $* != *--on* ]] || debian_need yes mkfs.xfs:xfsprogs mkfs.ext4:e2fsprogs
@@ -244,7 +246,7 @@ soak() {
       ;;
     all) for each in raft sim agents gossip processes faults properties; do soak "$each"; done ;;
     *)
-      echo "scripts/soak.sh: expected raft, sim, agents, gossip, swarm, fuzz-gossip, fuzz-rpc, fuzz-http, fuzz-dns, dns-saturation, busy-cores, dns-changes, idle, clients, peer, waits, go-library, processes, slow-disk, upgrades, faults, cuts, chaos, network, nat, nat-speed, kernel-relay, real-host, names, projects, differential, sequences, histories, docker-histories, backup-months, host-sequences, history-bugs, mirrors, mirror-bugs, deploy-speed, updates, host-loss, healthy-services, month, move-speed, backup-speed, failover-speed, quickstart, registrator, explore, seeded, properties or all, received \"$name\"" >&2
+      echo "scripts/soak.sh: expected raft, sim, agents, gossip, swarm, fuzz-gossip, fuzz-rpc, fuzz-http, fuzz-dns, dns-saturation, busy-cores, dns-changes, idle, clients, peer, waits, go-library, processes, slow-disk, upgrades, faults, cuts, chaos, network, nat, nat-speed, kernel-relay, real-host, names, projects, differential, sequences, histories, docker-histories, backup-months, host-sequences, job-sequences, history-bugs, mirrors, mirror-bugs, deploy-speed, updates, host-loss, healthy-services, month, move-speed, backup-speed, failover-speed, quickstart, registrator, explore, seeded, properties or all, received \"$name\"" >&2
       exit 2
       ;;
   esac

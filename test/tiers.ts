@@ -47,6 +47,7 @@ export const testRows: readonly TestRow[] = [
   ['compose/deploy/test/restores', 'ci', 'deploy', 120],
   ['compose/deploy/test/{failover,retention}-histories', 'ci', 'deploy', 20],
   ['compose/deploy/test/backup-months', 'ci', 'deploy', 90],
+  ['compose/deploy/test/job-sequences', 'ci', 'deploy', 90],
   ['compose/deploy/test/host-sequences', 'ci', 'install', 40],
   ['compose/deploy/test/shared-{data,failover}', 'ci', 'deploy', 20],
   ['compose/deploy/test/marked-{moves,restores}', 'ci', 'deploy', 15],
@@ -63,7 +64,7 @@ export const testRows: readonly TestRow[] = [
   ['compose/deploy/test/{backup-remove,receiver-room}', 'ci', 'deploy', 4],
   ['compose/deploy/test/{mirror-commands,mirror-libraries,mirror-settings,mirrors}', 'ci', 'deploy', 20],
   [
-    'compose/deploy/test/{backups,cleanup,failover,jobs,project-restores,pruned-backups,redundant-copies,restored-jobs}',
+    'compose/deploy/test/{backups,cleanup,deployed-jobs,failover,jobs,project-restores,pruned-backups,redundant-copies,restored-jobs}',
     'ci',
     'deploy',
     20,
@@ -82,7 +83,11 @@ export const testRows: readonly TestRow[] = [
   ['registry/test/scenarios/*', 'default', 'consensus'],
   ['registry/test/sim/sim', 'default', 'consensus', 45],
   ['registry/test/sim/{faults,session-run,world}', 'default', 'consensus'],
-  ['registry/test/sim/agent-{confirmed-writes,early-election,outages,read-replicas,what-if,witness}', 'default', 'agents'],
+  [
+    'registry/test/sim/agent-{confirmed-writes,early-election,outages,read-replicas,what-if,witness}',
+    'default',
+    'agents',
+  ],
   [
     'registry/test/sim/agent-{access,container-reports,containers,acl-replication,events,first-token,founding,idle,leaving}',
     'default',
@@ -211,6 +216,7 @@ export const testRows: readonly TestRow[] = [
   ['test/docker/long/backups-{files,recovery}', 'long', 'deploy', 850],
   ['test/docker/long/backups-moments-{1,2}', 'long', 'deploy', 700],
   ['test/docker/long/backups-{postgres-sqlite,mariadb-redis}', 'long', 'deploy', 550],
+  ['test/docker/long/job-sequences', 'long', 'deploy', 800],
   ['test/docker/long/jobs', 'long', 'deploy', 800],
   ['test/docker/long/failover-{services,data,operations}', 'long', 'deploy', 750],
   ['test/docker/long/day-two', 'long', 'network', 800],

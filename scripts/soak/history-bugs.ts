@@ -1,5 +1,5 @@
 /**
- * Plants bugs in the plugin, one at a time, and runs histories on the doubles, simulated months or host commands, until one fails. That seed must pass without the bug.
+ * Plants bugs in the plugin, one at a time, and runs histories on the doubles, simulated months, host commands or scheduled jobs, until one fails. That seed must pass without the bug.
  * Exits with status 1 if a bug is not found.
  *
  *   node scripts/soak/history-bugs.ts [SEEDS [PART OF A BUG'S NAME]]      default: 1-100, and all bugs
@@ -31,6 +31,7 @@ async function run(seed: number, mark: string, finder: Finder): Promise<unknown>
   const load = (path: string) => import(`${plugin}test/${path}.ts${mark}`)
   if (finder === 'months') return (await load('backup-months/simulation')).simulateMonths(seed)
   if (finder === 'hosts') return (await load('hosts/sequence')).runSequence(seed)
+  if (finder === 'jobs') return (await load('jobs/bench-driver')).runOnDoubles(seed)
   const { BenchDriver } = await load('histories/bench-driver')
   const { FailoverDriver } = await load('histories/failover-driver')
   const { runHistory, runFailoverHistory } = await load('histories/history')

@@ -1,7 +1,7 @@
-/** The requests of `up`, `run`, `start`, `stop`, `restart` and `down`, with images, volumes and orphans, but without networks. */
+/** The requests of the commands that change a project, with images, volumes, networks and orphans. */
 import assert from 'node:assert/strict'
 import { text } from 'node:stream/consumers'
-import type { ContainerSummary } from '../src/model/docker-shapes.ts'
+import type { ContainerSummary, NetworkDetails } from '../src/model/docker-shapes.ts'
 import { ComposeUp } from './compose-double.ts'
 import type { ComposeRun } from './rolling-bench.ts'
 
@@ -17,9 +17,10 @@ export async function performCommand(
   const filters = JSON.stringify({ label: { [`com.docker.compose.project=${project.name}`]: true } })
   const all = await client.call<ContainerSummary[]>(
     'GET',
-    `/containers/json?all=1&filters=${encodeURIComponent(filters)}`,
+    `/containers/json?all=${Number(command !== 'kill')}&filters=${encodeURIComponent(filters)}`,
   )
   const selected = all.filter((each) => services.includes(serviceOf(each)))
+  const replicas = selected.filter(({ Labels }) => Labels['com.docker.compose.oneoff'] !== 'True')
   const orphans = all.filter((each) => flags.includes('--remove-orphans') && !(serviceOf(each) in project.services))
   const removesVolumes = flags.includes('--volumes')
   const active = Object.entries(project.services).filter(([name, { profiles }]) => !profiles || services.includes(name))
@@ -30,20 +31,36 @@ export async function performCommand(
     }
   }
   switch (command) {
-    case 'up':
-      await provideImagesAndVolumes(run, services)
+    case 'create':
+    case 'up': {
+      await provideResources(run, services)
       await remove(orphans)
-      return new ComposeUp('5.5', { ...run, project: { ...project, services: Object.fromEntries(active) } }).run()
+      const up = new ComposeUp('5.5', { ...run, project: { ...project, services: Object.fromEntries(active) } })
+      return command === 'create' || flags.includes('--no-start') ? up.create() : up.run()
+    }
     case 'run':
-      await provideImagesAndVolumes(run, services)
+      await provideResources(run, services)
       return new ComposeUp('5.5', run).runOnce(services[0]!)
     case 'start':
     case 'stop':
     case 'restart':
-      for (const { Id } of selected) await client.call('POST', `/containers/${Id}/${command}`)
+      for (const { Id } of replicas) await client.call('POST', `/containers/${Id}/${command}`)
+      return
+    case 'kill': {
+      const signal = flags.find((flag) => flag.startsWith('--signal='))?.slice(2) ?? ''
+      for (const { Id } of selected) await client.call('POST', `/containers/${Id}/kill?${signal}`)
+      return
+    }
+    case 'rm':
+      for (const { Id, State } of replicas) if (State !== 'running') await client.call('DELETE', `/containers/${Id}`)
       return
     case 'down':
       await remove([...selected, ...orphans])
+      for (const { name } of Object.values(project.networks ?? {})) {
+        const network = await client.find<NetworkDetails>(`/networks/${name}`)
+        if (network && Object.keys(network.Containers ?? {}).length === 0)
+          await client.call('DELETE', `/networks/${name}`)
+      }
       for (const { name } of removesVolumes ? Object.values(project.volumes ?? {}) : [])
         if (await client.find(`/volumes/${name}`)) await client.call('DELETE', `/volumes/${name}?force=1`)
       return
@@ -52,10 +69,15 @@ export async function performCommand(
   }
 }
 
-async function provideImagesAndVolumes({ client, project }: ComposeRun, services: string[]): Promise<void> {
+async function provideResources({ client, project }: ComposeRun, services: string[]): Promise<void> {
   for (const image of new Set(services.map((name) => project.services[name]!.image!))) {
     const path = `/images/create?fromImage=${image.replace(':', '&tag=')}`
     if (!(await client.find(`/images/${image}/json`))) await client.stream({ method: 'POST', path }).then(text)
+  }
+  for (const [key, { name }] of Object.entries(project.networks ?? {})) {
+    if (!services.some((service) => key in (project.services[service]?.networks ?? {}))) continue
+    const Labels = { 'com.docker.compose.project': project.name, 'com.docker.compose.network': key }
+    if (!(await client.find(`/networks/${name}`))) await client.call('POST', '/networks/create', { Name: name, Labels })
   }
   for (const [key, { name, driver, driver_opts }] of Object.entries(project.volumes ?? {})) {
     const Labels = { 'com.docker.compose.project': project.name, 'com.docker.compose.volume': key }

@@ -37,11 +37,16 @@ export class ComposeUp {
     this.#run = run
   }
 
-  async run(): Promise<void> {
-    const { services } = this.#run.project
+  /** Like `create`. */
+  async create(): Promise<void> {
     const existing = await this.#list()
     if (this.#release === '5.5') await this.#stopDependents(existing)
-    for (const service of Object.keys(services)) await this.#converge(service, existing)
+    for (const service of Object.keys(this.#run.project.services)) await this.#converge(service, existing)
+  }
+
+  async run(): Promise<void> {
+    const { services } = this.#run.project
+    await this.create()
     const created = await this.#list()
     for (const [service, { depends_on = {} }] of Object.entries(services)) {
       for (const [dependency, { condition }] of Object.entries(depends_on))
@@ -107,7 +112,9 @@ export class ComposeUp {
       ports = [],
       depends_on = {},
       labels,
+      networks = {},
     } = project.services[service]!
+    const network = project.networks?.[Object.keys(networks)[0] ?? '']?.name
     const mounts = [...volumes]
     const injected: string[] = []
     for (const { source: name } of secrets) {
@@ -137,7 +144,7 @@ export class ComposeUp {
       },
       hostConfig: {
         RestartPolicy: { Name: restart },
-        NetworkMode: project.services[service]?.network_mode?.match(/^container:.*/)?.[0] ?? 'none',
+        NetworkMode: project.services[service]?.network_mode?.match(/^container:.*/)?.[0] ?? network ?? 'none',
         PortBindings: Object.fromEntries(
           ports.map(({ target, published, host_ip, protocol = 'tcp' }) => [
             `${target}/${protocol}`,
@@ -163,7 +170,7 @@ export class ComposeUp {
     )
     await this.#call('GET', `${Id}/json`)
     for (const name of injected) {
-      const body = streamOf(pack(`/run/secrets/${name}`, `value of ${name}`))
+      const body = streamOf(pack(`/run/secrets/${name}`, project.secrets?.[name]?.content ?? `value of ${name}`))
       await this.#run.client.stream({ method: 'PUT', path: `/containers/${Id}/archive?path=/`, body }).then(text)
     }
     return Id

@@ -30,7 +30,7 @@ export class ContainerDouble implements ContainerSummary {
   Labels: ContainerSummary['Labels']
   Mounts: NonNullable<ContainerSummary['Mounts']>
   Ports: { PrivatePort: number; PublicPort: number; Type: string }[] = []
-  NetworkSettings = { Networks: {} }
+  NetworkSettings: { Networks: Record<string, object> } = { Networks: {} }
   readonly #request: Creation
   readonly #files = new Map<string, string>()
   #health: 'starting' | 'healthy' | 'unhealthy' = 'healthy'
@@ -43,6 +43,8 @@ export class ContainerDouble implements ContainerSummary {
     this.Labels = request.Labels
     this.Mounts = mounts
     this.#request = request
+    for (const network of Object.keys(request.NetworkingConfig?.EndpointsConfig ?? {}))
+      if (network !== 'none') this.NetworkSettings.Networks[network] = {}
   }
 
   get name(): string {

@@ -1,6 +1,6 @@
 /**
- * An in-memory Docker engine with containers, volumes and files, and with Docker's states and conflicts. It creates no
- * networks, and applies no restart policy. It shares no logic with the plugin, so that a mistake of the plugin cannot cancel itself out.
+ * An in-memory Docker engine with containers, volumes and files, and with Docker's states and conflicts. Its networks have
+ * no addresses, and it applies no restart policy. It shares no logic with the plugin, so that a mistake of the plugin cannot cancel itself out.
  * `engine-contract.ts` compares the double with Docker.
  */
 import { randomBytes } from 'node:crypto'
@@ -25,6 +25,13 @@ export type Interceptor = (request: string) => RequestFault | undefined
 export type Reply = [status: number, body?: unknown]
 const failure = (status: number, message: string): Reply => [status, { message }]
 
+interface NetworkDouble {
+  Id: string
+  Name: string
+  Driver?: unknown
+  IPAM?: unknown
+}
+
 export class EngineDouble {
   readonly name: string
   containers: ContainerDouble[] = []
@@ -37,7 +44,7 @@ export class EngineDouble {
   readonly changes: string[] = []
   /** The response to the latest request for events. */
   events!: PassThrough
-  readonly networks: { Id: string; Name: string; Driver?: unknown; IPAM?: unknown }[] = []
+  readonly networks: NetworkDouble[] = []
   readonly listQueries: string[] = []
   /** The daemon's `log-driver` and `log-opts`. */
   logging: Creation['HostConfig']['LogConfig']
@@ -144,6 +151,21 @@ export class EngineDouble {
     this.onStart(container)
   }
 
+  /** Like `docker container prune`. Spares the stand-in for the network container, which really runs. */
+  pruneContainers(): void {
+    for (const each of this.containers) if (!each.isRunning && each.name !== 'network') this.#remove(each)
+  }
+
+  /** Like `docker network prune`. A running container keeps the private network. */
+  pruneNetworks(): void {
+    for (const each of this.networks.filter(({ Name }) => Name !== 'rollcall')) this.#removeNetwork(each)
+  }
+
+  /** Like `docker volume prune --all`. */
+  pruneVolumes(): void {
+    for (const name of this.volumes.keys()) this.#removeVolume(name)
+  }
+
   async #open({ method, path, body }: EngineRequest): Promise<IncomingMessage> {
     if (this.delay) await this.delay()
     const json = body instanceof Readable ? await text(body) : Buffer.isBuffer(body) ? `${body}` : JSON.stringify(body)
@@ -187,6 +209,11 @@ export class EngineDouble {
         return [200, this.events]
       case 'GET /networks':
         return [200, this.networks]
+      case 'POST /networks/create': {
+        const network = { Driver: 'bridge', ...body, Id: randomBytes(32).toString('hex') }
+        this.networks.push(network)
+        return [201, { Id: network.Id }]
+      }
       case 'GET /containers/json':
         this.listQueries.push(`?${query}`)
         return [
@@ -215,7 +242,7 @@ export class EngineDouble {
     if (kind === 'volumes' && this.volumes.has(reference))
       return method === 'DELETE' ? this.#removeVolume(reference) : [200, this.volumes.get(reference)]
     const network = kind === 'networks' && this.networks.find(({ Id, Name }) => [Id, Name].includes(reference))
-    if (method === 'GET' && network) return [200, network]
+    if (network) return method === 'DELETE' ? this.#removeNetwork(network) : [200, this.#detailsOf(network)]
     if (route === 'GET /images/json') return [200, []]
     if (method === 'POST' && kind === 'images' && action === 'tag') return [201]
     if (method === 'GET' && kind === 'images')
@@ -290,7 +317,26 @@ export class EngineDouble {
     if (container.hostPorts.some((port) => usedPorts.includes(port))) return failure(500, 'port is already allocated')
     if (container.hostConfig.NetworkMode?.startsWith('container:') && !this.#networkOwnerOf(container)?.isRunning)
       return failure(409, 'cannot join network of a non running container')
+    const missing = Object.keys(container.NetworkSettings.Networks).find(
+      (name) => !this.networks.some(({ Name }) => Name === name),
+    )
+    if (missing) return failure(404, `network ${missing} not found`)
     this.start(container)
+    return [204]
+  }
+
+  #usersOf({ Name }: NetworkDouble): ContainerDouble[] {
+    return this.containers.filter(({ isRunning, NetworkSettings }) => isRunning && Name in NetworkSettings.Networks)
+  }
+
+  #detailsOf(network: NetworkDouble): object {
+    const users = this.#usersOf(network).map(({ Id, name }) => [Id, { Name: name }])
+    return { ...network, ...(users.length > 0 && { Containers: Object.fromEntries(users) }) }
+  }
+
+  #removeNetwork(network: NetworkDouble): Reply {
+    if (this.#usersOf(network).length > 0) return failure(403, `network ${network.Name} has active endpoints`)
+    this.networks.splice(this.networks.indexOf(network), 1)
     return [204]
   }
 

@@ -16,6 +16,8 @@ export interface ServiceEntry {
   /** A name with a dot is a file of the project. Any other secret comes from a variable, and contains `value of NAME`. */
   secrets?: string[]
   dependencies?: string[]
+  /** The key of a network, which exists on only one host. Default: no network. */
+  network?: string
   /** Makes the service a job that exits with this status. */
   exitStatus?: number
   /** Further keys, as Compose prints them. */
@@ -28,6 +30,7 @@ export type ProjectFile = Record<string, ServiceEntry>
 export function resolvedProject(name: string, directory: string, file: ProjectFile): ComposeRun['project'] {
   const volumes: Record<string, { name: string }> = {}
   const secrets: Record<string, object> = {}
+  const networks: Record<string, { name: string }> = {}
   const services: Record<string, ServiceModel> = {}
   const mountOf = (text: string): NonNullable<ServiceModel['volumes']>[number] => {
     const [source = '', target, mode] = text.split(':')
@@ -41,12 +44,13 @@ export function resolvedProject(name: string, directory: string, file: ProjectFi
   const conditionOf = (service: string): string =>
     file[service]?.exitStatus === undefined ? 'service_started' : 'service_completed_successfully'
   for (const [service, entry] of Object.entries(file)) {
-    const { image = 'app:1', backup, host, exitStatus, dependencies = [] } = entry
+    const { image = 'app:1', backup, host, exitStatus, network, dependencies = [] } = entry
+    if (network) networks[network] = { name: `${name}_${network}` }
     for (const secret of entry.secrets ?? [])
       secrets[secret] = secret.includes('.') ? { file: resolve(directory, secret) } : { environment: secret }
     services[service] = {
       image,
-      network_mode: 'none',
+      ...(network ? { networks: { [network]: null } } : { network_mode: 'none' }),
       restart: exitStatus === undefined ? 'unless-stopped' : 'no',
       environment: exitStatus === undefined ? {} : { EXIT_AFTER: '0', EXIT_STATUS: `${exitStatus}` },
       labels: { ...entry.labels, ...(backup && { 'rollcall.backup': backup }), ...(host && { 'rollcall.host': host }) },
@@ -56,5 +60,5 @@ export function resolvedProject(name: string, directory: string, file: ProjectFi
       ...entry.keys,
     }
   }
-  return { name, services, volumes, secrets }
+  return { name, services, volumes, secrets, networks }
 }

@@ -1,5 +1,6 @@
 /** Today's package upgrades the hosts that the last release has set up, and takes over their site. The tests build on each other. */
 import assert from 'node:assert/strict'
+import type { JobState } from 'registry/scheduled-jobs'
 import { rollcallVersion } from 'registry/versions'
 import { assertMentions } from '../../mentions.ts'
 import { releases } from '../../released/releases.ts'
@@ -18,6 +19,9 @@ describe('an upgrade from the last release', () => {
   const inDatabase = (words: string) => hosts.type(owner(), `docker exec shop-db-1 sh -ec '${words}'`)
   /** The job's runs, which Redis counts. */
   const runCount = () => Number(inDatabase('redis-cli get reports'))
+  const jobState = (): JobState =>
+    JSON.parse(cluster.network.registry('host1', 'kv get rollcall/deploy/jobs/shop/report').stdout)
+  let releasedJob: JobState
   const sourceHashes = () => {
     const containers = 'rollcall-{registry-1,registrator-1,network-1,entry,floating-ip}'
     const format = '{{index .Config.Labels "rollcall.sources"}}'
@@ -72,6 +76,8 @@ describe('an upgrade from the last release', () => {
     inDatabase('dd if=/dev/urandom of=/data/table bs=8k count=1 conv=notrunc')
     await site.backUp()
     await cluster.untilProxiesReady()
+    await until('the job has run', () => jobState().runs.length > 0)
+    releasedJob = jobState()
   })
 
   it('upgrades the standby, which takes the site from a host of the release', async () => {
@@ -99,9 +105,15 @@ describe('an upgrade from the last release', () => {
     await untilMirrored(site, site.ownership().standby as HostName)
   })
 
-  it('keeps the schedule of the job', async () => {
+  it('keeps the schedule and the runs of the job, and has run no time twice', async () => {
     const before = runCount()
     await until('the job runs', () => runCount() > before)
+    const { since, usedTimes, runs } = jobState()
+    assert.equal(since, releasedJob.since)
+    assert.equal(usedTimes[0]?.[0], releasedJob.usedTimes[0]?.[0])
+    // The key keeps ten runs.
+    assert.ok(runs.length === 10 || runs.some(({ id }) => id === releasedJob.runs[0]?.id))
+    assert.equal(new Set(runs.map(({ scheduledAt }) => scheduledAt)).size, runs.length)
   })
 
   it('keeps sending alerts', async () => {

@@ -7,8 +7,8 @@ interface PlantedBug {
   file: string
   find: string
   replace: string
-  /** Default: the histories without failover. `months` is the simulation in `test/backup-months`, and `hosts` is `test/hosts/sequence.ts`. */
-  foundBy?: 'failover' | 'months' | 'hosts'
+  /** Default: the histories without failover. `months` is the simulation in `test/backup-months`, `hosts` is `test/hosts/sequence.ts`, and `jobs` is `test/jobs/job-sequence.ts`. */
+  foundBy?: 'failover' | 'months' | 'hosts' | 'jobs'
 }
 
 export const plantedBugs: Record<string, PlantedBug> = {
@@ -223,6 +223,54 @@ export const plantedBugs: Record<string, PlantedBug> = {
     find: 'isLost && !hasBackup',
     replace: 'false',
     foundBy: 'hosts',
+  },
+  'jobs: a missing container ends the schedule': {
+    file: 'operations/jobs/job-containers.ts',
+    find: 'if (this.isRemoved(service) || record.containers.some((each) => serviceOf(each) === service)) continue',
+    replace: 'if (!record.containers.some((each) => serviceOf(each) === service)) this.#removed.add(service)\ncontinue',
+    foundBy: 'jobs',
+  },
+  'jobs: no placeholder keeps the image and the network': {
+    file: 'recovery/jobs/run-requirements.ts',
+    find: 'await engine.containers.start(Id)',
+    replace: '',
+    foundBy: 'jobs',
+  },
+  'jobs: a pruned tag stays lost': {
+    file: 'recovery/jobs/run-requirements.ts',
+    find: 'Object.entries(imageIds)',
+    replace: '[]',
+    foundBy: 'jobs',
+  },
+  'jobs: a run gets an empty volume': {
+    file: 'recovery/jobs/run-containers.ts',
+    find: 'if (missing) throw',
+    replace: 'if (false) throw',
+    foundBy: 'jobs',
+  },
+  'jobs: `up` overlooks a changed secret': {
+    file: 'operations/jobs/outdated-jobs.ts',
+    find: 'ids.push(each.container.Id)',
+    replace: 'continue',
+    foundBy: 'jobs',
+  },
+  'jobs: `up` does not name a job in a profile': {
+    file: 'operations/jobs/outdated-jobs.ts',
+    find: 'changes.length > 0',
+    replace: 'false',
+    foundBy: 'jobs',
+  },
+  'jobs: `create` leaves the schedule active': {
+    file: 'operations/jobs/job-containers.ts',
+    find: '!this.expectsStarts',
+    replace: 'false',
+    foundBy: 'jobs',
+  },
+  'jobs: `kill` does not see a job': {
+    file: 'proxy/job-view.ts',
+    find: "{ ...each, State: 'running' }",
+    replace: 'each',
+    foundBy: 'jobs',
   },
 }
 

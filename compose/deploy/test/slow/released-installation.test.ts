@@ -7,6 +7,7 @@ import { lost } from '../../../../test/released/differences.ts'
 import type { RecordedInstallation } from '../../../../test/released/recorded-deployment.ts'
 import { recorded, releases } from '../../../../test/released/releases.ts'
 import { readSettings } from '../../src/cli/access/settings.ts'
+import { protect } from '../../src/cli/commands/protect.ts'
 import { MirrorRecords } from '../../src/recovery/mirror/mirror-records.ts'
 import { readJob } from '../../src/store/job-records.ts'
 import { read, removeSites, Site } from '../file-site.ts'
@@ -96,6 +97,33 @@ for (const { commit } of releases) {
       assert.equal(newest?.scheduledAt, nextAt)
       assert.equal(newest?.host, 'host1')
       assert.deepEqual(earlier, runs)
+    })
+
+    it('keeps the schedule and the runs of its job through a prune and a `protect`, and repeats no time', async () => {
+      await bench.load(dataUnit)
+      const job = async () => (await readJob(bench.agent.client, { project: 'shop', service: 'report' })).state!
+      const runJobs = async () => {
+        for (let round = 0; round < 3; round++)
+          for (const { worker } of bench.processes.values()) await worker.runJobs()
+      }
+      const recordedJob = await job()
+      bench.time = recordedJob.nextAt
+      await bench.pass(5)
+      await runJobs()
+      assert.equal(bench.engineOf('host1').find('rollcall-job-shop.report')?.isRunning, true)
+      const run = bench.containers.find(({ Labels }) => 'rollcall.deploy.run' in Labels)
+      run!.exit(0)
+      await runJobs()
+      const { runs, usedTimes, nextAt } = await job()
+      assert.deepEqual(runs.slice(1), recordedJob.runs)
+      bench.engineOf('host1').pruneContainers()
+      await bench.runCommand(protect, ['shop'])
+      assert.equal(bench.containerOn('host1', 'report')?.State, 'created', bench.log.join('\n'))
+      await bench.pass(5)
+      await runJobs()
+      const after = await job()
+      assert.notEqual(after.plan, recordedJob.plan, bench.log.join('\n'))
+      assert.deepEqual(after, { ...after, runs, usedTimes, nextAt, since: recordedJob.since, isPaused: false })
     })
   })
 }
