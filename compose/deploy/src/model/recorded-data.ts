@@ -13,16 +13,20 @@ interface RecordedData {
   service: string | undefined
 }
 
-/** Without shared data, which other hosts have too. */
+/** Without shared data, which other hosts have too, and without data that has failed over to another host. */
 export function dataOnHost(
   projects: ReadonlyMap<string, ProjectRecord>,
   volumes: ReadonlyMap<string, VolumeRecord>,
   host: string,
 ): RecordedData[] {
   const shared = [...projects.values()].flatMap(({ dataModes }) => sharedIn(dataModes))
-  const present = [...volumes].flatMap(([name, { hosts }]) =>
-    hosts[host] && !shared.includes(`volume:${name}`) ? [name] : [],
-  )
+  const units = [...projects.values()].flatMap(({ failovers = {} }) => Object.values(failovers))
+  const present = [...volumes].flatMap(([name, { hosts, isPerHost }]) => {
+    // The record of a volume follows a takeover only at the project's next command.
+    const unit = isPerHost ? undefined : units.find((each) => each.owner !== '' && each.volumes.includes(name))
+    const isHere = unit ? unit.owner === host : hosts[host] !== undefined
+    return isHere && !shared.includes(`volume:${name}`) ? [name] : []
+  })
   const mounted = [...projects].flatMap(([project, { services, adoptedDirectories, dataModes }]) =>
     Object.entries(services).flatMap(([service, { volumes, paths }]) => {
       const pathOf = (key: string): string => {

@@ -26,10 +26,13 @@ export const textOfRevision = (revision: ServiceRevision): string =>
   JSON.stringify({ format: storedFormat, ...revision })
 export const hashOfText = (text: string): string => hash('sha256', text)
 
+const missing = 'is missing'
+
 export class RevisionFiles {
   readonly #cluster: Cluster
   readonly #project: string
   readonly #disks: HostSessions<HostDisk>
+  readonly #warnings = new Set<string>()
 
   constructor(cluster: Cluster, project: string, open: (host: Host) => HostDisk) {
     this.#cluster = cluster
@@ -80,9 +83,10 @@ export class RevisionFiles {
    * @throws Refusal if no copy is intact
    */
   async read(number: number, service: string, entry: ServiceEntry, withContents: boolean): Promise<StoredRevision> {
-    const { hosts, log } = this.#cluster
+    const { hosts } = this.#cluster
     const faults: string[] = []
     const damaged: string[] = []
+    let isAltered = false
     for (const name of entry.hosts) {
       const host = hosts.all.find((each) => each.name === name)
       try {
@@ -91,10 +95,12 @@ export class RevisionFiles {
         const result = await this.#readFrom(host, service, entry.hash, withContents)
         if (typeof result === 'string') {
           damaged.push(name)
+          isAltered ||= result !== missing
           throw new Refusal(`the copy on ${name} ${result}`)
         }
-        if (damaged.length > 0)
-          log(`Warning: revision ${number} of ${service} comes from ${name}, because ${faults.join(', and ')}.`)
+        // A host that was replaced under its former name has no copies, and gets them with the next deployment.
+        if (isAltered)
+          this.#warnOnce(`revision ${number} of ${service} comes from ${name}, because ${faults.join(', and ')}.`)
         entry.hosts = entry.hosts.filter((each) => !damaged.includes(each))
         return result
       } catch (error) {
@@ -120,11 +126,16 @@ export class RevisionFiles {
     return this.#disks.close()
   }
 
+  #warnOnce(text: string): void {
+    if (!this.#warnings.has(text)) this.#cluster.log(`Warning: ${text}`)
+    this.#warnings.add(text)
+  }
+
   /** @returns what is wrong with the copy, or the copy */
   async #readFrom(host: Host, service: string, hash: string, withContents: boolean): Promise<StoredRevision | string> {
     const disk = this.#disks.of(host)
     const text = await disk.call('readRevision', this.#project, hash)
-    if (text === null) return 'is missing'
+    if (text === null) return missing
     if (hashOfText(text) !== hash) return 'is damaged or was altered'
     const schema = z.object({ project: z.literal(this.#project), service: z.literal(service) })
     const revision = storedJson<ServiceRevision>(
