@@ -17,6 +17,7 @@ import type {
 import { noticeShape } from '../api/notice-shape.ts'
 import type { Notice } from '../api/notices.ts'
 import type { ProjectShape } from '../api/project-shapes.ts'
+import type { HostResources } from '../api/resources.ts'
 import type { DefaultChecksShape, NoticeShape } from '../api/shapes.ts'
 import {
   type AgentServiceShape,
@@ -485,6 +486,9 @@ export class Client {
       (await this.#read<NameResolutionShape>('/v1/rollcall/resolution', { service, name }, options)).value,
     /** The multi-host Compose projects with their containers. */
     projects: (options: QueryOptions = {}) => this.#read<ProjectShape[]>('/v1/rollcall/projects', {}, options),
+    /** The CPU, memory and disk use of a host and its containers. @throws UnexpectedAnswer 404 if the host has no sample */
+    resources: async (node: string): Promise<HostResources> =>
+      (await this.#read<HostResources>(`/v1/rollcall/resources/${encodeURIComponent(node)}`)).value,
     /** The effect of losing these hosts on services, writes and locks; by default, of losing the agent's host. */
     whatIf: async (host: readonly string[] = [], options: QueryOptions = {}): Promise<WhatIfShape> =>
       (await this.#read<WhatIfShape>('/v1/rollcall/what-if', { host }, options)).value,

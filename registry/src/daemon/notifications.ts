@@ -6,6 +6,7 @@
  */
 import type { Agent } from '../agent/agent.ts'
 import type { NotifySettings, WebhookFormat } from '../api/plugin/notify-settings.ts'
+import { type PlannedWork, parsePlannedWork, plannedWorkKey } from '../api/plugin/planned-work.ts'
 import type { NotifyConfig } from '../config/agent-config.ts'
 import type { ClusterState } from '../diagnosis/cluster-state.ts'
 import type { OwnFacts } from '../diagnosis/own-facts.ts'
@@ -25,6 +26,7 @@ import {
 } from '../notifications/notification-state.ts'
 import { Notifier } from '../notifications/notifier.ts'
 import { leaderProblemId, withoutFalseAlarm } from '../notifications/obsolete-alarms.ts'
+import { withPlannedWork } from '../notifications/planned-alerts.ts'
 import type { Turn } from '../notifications/problem-history.ts'
 import { webhookPayload } from '../notifications/webhook-formats.ts'
 import { NotifySettingsFile } from './notify-settings-file.ts'
@@ -216,7 +218,10 @@ export class Notifications {
       await import('../diagnosis/cluster-state.ts')
       // The one-time import does not count as time spent looking.
       began = this.#moment.now
-      const problems = reportedProblems(agent, await this.#clusterState(), facts)
+      const state = await this.#clusterState()
+      const all = reportedProblems(agent, state, facts)
+      const silentHosts = state.hosts.filter(({ isSilent }) => isSilent).map(({ node }) => node.name)
+      const problems = { ...all, ...withPlannedWork(all, this.#plannedWork(), silentHosts) }
       const moment = this.#moment
       const isDue = isHeartbeatDue(moment.now - this.#heartbeat.at, agent.leader() !== '', [
         ...problems.cluster,
@@ -248,6 +253,11 @@ export class Notifications {
     const { agent, io } = this.#options
     const { clusterStateSteps } = await import('../diagnosis/cluster-state.ts')
     return new TimeSlice(io, sliceLength).run(clusterStateSteps(agent, !this.#config?.withOutput))
+  }
+
+  #plannedWork(): PlannedWork | undefined {
+    const pair = this.#options.agent.view.kv(plannedWorkKey).value
+    return pair && parsePlannedWork(Buffer.from(pair.value).toString(), pair.session)
   }
 
   get #moment() {

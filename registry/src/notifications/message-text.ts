@@ -1,4 +1,5 @@
 /** A message in words: a title that fits a phone, and a text with a paragraph for each problem. */
+import { plannedWorkId } from '../api/plugin/planned-work.ts'
 import type { Millis } from '../model.ts'
 import type { NotificationMessage, ProblemChange } from './notification-state.ts'
 
@@ -36,7 +37,8 @@ export function messageStatus({ news }: NotificationMessage): 'critical' | 'warn
 const problems = (number: number) => (number === 1 ? '1 problem' : `${number} problems`)
 /** The detail is left out once the problem is over: it described the problem when it was new. */
 const detailOf = ({ state, detail }: ProblemChange) => (state === 'over' ? '' : detail)
-const lineOf = ({ state, title }: ProblemChange) => (state === 'over' ? `Resolved: ${title}` : title)
+const lineOf = ({ id, state, title }: ProblemChange) =>
+  state === 'over' ? `${id === plannedWorkId ? 'Ended' : 'Resolved'}: ${title}` : title
 
 function historyOf({ state, since, until = since, times }: ProblemChange): string {
   const often = times > 1 ? `It occurred ${times} times.` : ''

@@ -4,6 +4,7 @@
  *
  * Every agent that may send messages keeps this history, so a new leader knows how long each problem has lasted.
  */
+import { plannedWorkId } from '../api/plugin/planned-work.ts'
 import type { Millis } from '../model.ts'
 import type { NotificationState, ProblemChange, ReportedProblem } from './notification-state.ts'
 
@@ -98,12 +99,12 @@ export class ProblemHistory {
   /**
    * The news to report; changes no state.
    * @param open the problems that the cluster has reported
-   * @param pause how long a problem has to last, or to be gone, before that is reported
+   * @param usualPause how long a problem has to last, or to be gone, before that is reported
    */
   news(
     { now, wall }: Moment,
     open: NotificationState['open'],
-    pause: Millis,
+    usualPause: Millis,
     { delay, first, mayReport = () => true }: Turn,
   ): ProblemChange[] {
     this.#compare(now, open)
@@ -112,6 +113,7 @@ export class ProblemHistory {
     const soon: ProblemChange[] = []
     for (const [id, episode] of this.#episodes) {
       const reported = Object.hasOwn(open, id) ? open[id] : undefined
+      const pause = id === plannedWorkId ? 0 : usualPause
       const { isListed, isThere, changed, statusSince, comings, isDisputed } = episode
       if (isListed && mayReport(id) && isNewTo(reported, episode)) {
         if (isDisputed && delay > 0) continue

@@ -461,7 +461,10 @@ export class FailoverUnit {
         (machine.isOwner ? this.ownObstacle || (this.rounds?.obstacle ?? '') : asStandby()),
       failure: stall || failed('start', 'start the service'),
       hasPeerFailed: hosts.stateOf(machine.peer) === 'down',
-      spare: peers.find(({ name }) => name !== machine.peer && hosts.stateOf(name) === 'running')?.name,
+      spare:
+        hosts.rebootingHost === machine.peer
+          ? undefined
+          : peers.find(({ name }) => name !== machine.peer && hosts.stateOf(name) === 'running')?.name,
       // Without a fence, an armed standby costs the owner nothing.
       hasFewHosts: isExclusive && hosts.areFew,
     }

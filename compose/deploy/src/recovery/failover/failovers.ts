@@ -1,9 +1,10 @@
 /** The units that this host runs or stands by for. */
 import { once } from 'node:events'
 import { setTimeout as pause } from 'node:timers/promises'
-import { nextIndex } from 'registry/client'
+import { nextIndex, textOf } from 'registry/client'
 import type { Index, Millis } from 'registry/model'
 import { dataUnit, ownershipKey, ownershipPrefix, withSwappedHosts } from 'registry/ownership'
+import { parsePlannedWork, plannedWorkKey } from 'registry/planned-work'
 import { removePlaceholders } from '../../engine/placeholders.ts'
 import type { BackupChange } from '../../model/backups/recovery-plan.ts'
 import { messageOf } from '../../model/errors.ts'
@@ -99,6 +100,8 @@ export class Failovers {
       kv.list(ownershipPrefix, options).catch((error) => (signal.aborted ? undefined : Promise.reject(error))),
     )
     if (result === undefined) return 0
+    const work = result.value.find(({ Key }) => Key === plannedWorkKey)
+    this.#hosts.rebootingHost = work && parsePlannedWork(textOf(work), work.Session)?.currentHost
     for (const unit of units) {
       const key = ownershipKey(unit.plan.project, unit.plan.service)
       unit.observe(

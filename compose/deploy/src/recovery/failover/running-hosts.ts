@@ -6,6 +6,8 @@ const aliveStatus = 1
 const refreshInterval: Millis = 5000
 
 export class RunningHosts {
+  /** The host that `host reboot` is rebooting. It stays a standby, because a spare host would need a copy of all data. */
+  rebootingHost: string | undefined
   readonly #clock: () => Millis
   #names: string[] | undefined
   #areFew = false
