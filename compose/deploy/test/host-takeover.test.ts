@@ -20,7 +20,7 @@ describe('failover --from', () => {
   async function deployBoth(): Promise<string[]> {
     for (const [project, service] of Object.entries({ wiki: 'pages', shop: 'db' })) {
       bench.projectName = project
-      await bench.apply({ [service]: { image: 'db:1', volumes: ['rows:/rows'] } })
+      await bench.apply({ [service]: { image: 'db:1', volumes: ['rows:/rows'], host: 'host1,host2,host3' } })
       bench.writeFile(service, '/rows/file', `row of ${project}`)
       await bench.advance(60_000)
       await bench.pass(15)

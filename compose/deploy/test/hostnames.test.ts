@@ -72,9 +72,9 @@ describe('the host name of a container', function () {
 
     it('is new for a service without data, which may run twice', async () => {
       await bench.protect()
-      await bench.untilRoles('host1 host3 armed', 'front')
+      await bench.untilRoles('host1 host2 armed', 'front')
       await handOver('front')
-      assert.deepEqual([bench.find('front')!.host, isOwnId('front')], ['host3', true])
+      assert.deepEqual([bench.find('front')!.host, isOwnId('front')], ['host2', true])
     })
   })
 

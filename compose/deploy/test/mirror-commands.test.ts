@@ -123,7 +123,10 @@ describe('the commands for a unit with a mirror', function () {
 
   describe('after the loss of the owner', () => {
     const labels = { 'rollcall.failover': 'false' }
-    const file = site({ cache: { volumes: ['cache:/cache'], host: 'host1,host2', labels } })
+    const file = site({
+      cache: { volumes: ['cache:/cache'], host: 'host1,host2', labels },
+      front: { host: 'host1,host3' },
+    })
 
     /** The mirror has `later`, and the first backup has `saved`. The standby is down when the owner fails, and therefore stays unarmed. */
     async function loseOwner(beforeLoss = async (): Promise<void> => {}): Promise<void> {

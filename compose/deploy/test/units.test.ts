@@ -73,7 +73,11 @@ describe('the unit with the data of a project', function () {
   it('waits for a healthy database, which only the migration names', async () => {
     const db = { keys: { healthcheck: { test: ['CMD', 'true'] }, environment: { READY_AFTER: '300' } } }
     await bench.protect(
-      site({ db, migrate: { volumes: [], keys: { depends_on: { db: { condition: 'service_healthy' } } } } }),
+      site({
+        db,
+        migrate: { volumes: [], keys: { depends_on: { db: { condition: 'service_healthy' } } } },
+        front: { host: 'host1,host3' },
+      }),
     )
     await bench.untilRoles('host1 host3 armed', 'front')
     // Only the pauses of a command let a program become ready.
@@ -103,7 +107,7 @@ describe('the unit with the data of a project', function () {
     await bench.advance(120_000)
     await bench.pass(6)
     await loseOwner()
-    assert.deepEqual([bench.runningOn('host2'), bench.stored], ['db web', 'later later'])
+    assert.deepEqual([bench.runningOn('host2'), bench.stored], ['db front web', 'later later'])
   })
 
   it('is disarmed when a running member is removed directly', async () => {
@@ -215,14 +219,14 @@ describe('the unit with the data of a project', function () {
     bench.cutPower('host1')
     assert.deepEqual(
       [bench.runningOn('host2'), bench.runningOn('host3'), bench.stored],
-      ['db web worker', 'front', 'later later'],
+      [everything, '', 'later later'],
     )
   })
 
   it('waits for its host if the standby shuts down too', async () => {
     await bench.protect()
     await bench.during(Promise.all(['host1', 'host2'].map(shutDown)))
-    assert.deepEqual([(await bench.ownership(dataUnit)).owner, bench.runningOn('host1')], ['host1', 'db web worker'])
+    assert.deepEqual([(await bench.ownership(dataUnit)).owner, bench.runningOn('host1')], ['host1', everything])
   })
 
   it('leaves a drained host, and gets a standby again from undrain', async () => {

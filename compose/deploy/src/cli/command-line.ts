@@ -148,10 +148,11 @@ ROLLCALL_BACKUP in the project's .env, and run "docker rollcall compose up -d".`
     'Keeps the present data under another name. If the command is interrupted, run it again.',
   ],
   failover: [
-    '[--yes] [--from HOST] PROJECT [SERVICE]',
+    '[--yes] [--from HOST] [--to HOST] PROJECT [SERVICE]',
     "Let the standby of a project's data, or of a service, take over now",
     `Options:
   --from HOST    Instead of one project, take over all projects of this lost host at once
+  --to HOST      Hand the whole project, or the service, over to this host instead of its standby
   -y, --yes      Do not ask for confirmation`,
     `While the service's host is running, no data is lost. That host then becomes the standby.
 To give a project standbys, add "x-rollcall: {failover: true}" to its Compose file, and run "docker rollcall compose up -d".`,

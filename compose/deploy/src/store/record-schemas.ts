@@ -81,6 +81,8 @@ const failover = z.object({
   paths: texts,
   members: z.optional(texts),
   preparedHosts: z.optional(texts),
+  unsuitableHosts: z.optional(texts),
+  binding: z.optional(text),
   ports: z.optional(z.array(z.object({ port: z.int(), protocol: text, address: text, container: text }))),
   outdatedCounter: z.optional(z.int()),
 })

@@ -8,6 +8,7 @@ import { unitsWith } from '../../model/failover/failover-records.ts'
 import { listOf } from '../../model/placement/wording.ts'
 import { beginDeployment } from '../../operations/projects/deployment.ts'
 import { type Resources, resourcesOf } from '../../resources/resources.ts'
+import { prepareHandover } from '../balance/handover-target.ts'
 import { parseOperands, UsageError } from '../command-line.ts'
 import { confirm } from '../confirmation.ts'
 import { failOverHost } from '../failover/host-takeover.ts'
@@ -15,8 +16,9 @@ import { planTakeover } from '../failover/unit-takeover.ts'
 import { requireProject } from './backup.ts'
 
 export async function failover(cluster: Cluster, args: string[], resources = resourcesOf(cluster)): Promise<number> {
-  const { operands, flags, values } = parseOperands('failover', args, ['yes'], ['from'])
+  const { operands, flags, values } = parseOperands('failover', args, ['yes'], ['from', 'to'])
   if (values.from !== undefined) {
+    if (values.to !== undefined) throw new UsageError('failover takes either --from or --to, but received both')
     if (operands.length > 0)
       throw new UsageError(`failover --from takes all projects of the host, but received "${operands[0]}" too`)
     return failOverHost(resources, values.from, flags.has('yes'))
@@ -25,6 +27,12 @@ export async function failover(cluster: Cluster, args: string[], resources = res
   if (project === undefined || operands.length > 2)
     throw new UsageError('failover requires the name of a project, and optionally of a service, or --from HOST')
   const record = await requireProject(resources, project)
+  if (values.to !== undefined) {
+    const isConfirmed = flags.has('yes')
+    for (const unit of await prepareHandover(resources, { project, service, target: values.to, isConfirmed }))
+      await failOver(resources, project, unit, isConfirmed)
+    return 0
+  }
   const units = Object.entries(record.failovers ?? {}).filter(([, { owner }]) => owner !== '')
   const [[unit] = []] =
     service === undefined

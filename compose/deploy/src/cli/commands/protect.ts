@@ -1,12 +1,15 @@
 /**
  * `docker rollcall protect [PROJECT]`: chooses and prepares the standbys and the hosts of scheduled jobs again, from the running containers,
- * and brings all earlier backups to their receivers. Changes no container.
+ * spreads the standbys over the hosts, and brings all earlier backups to their receivers. Changes no container.
  */
 import { print } from 'registrator/print'
 import type { Cluster } from '../../engine/cluster.ts'
+import { standbyChanges } from '../../model/balance/balance-plan.ts'
 import { messageOf } from '../../model/errors.ts'
-import { unitTitle } from '../../model/failover/failover-records.ts'
+import { type FailoverAssignment, unitTitle } from '../../model/failover/failover-records.ts'
+import { type StandbyTargets, tryToChangeStandbys } from '../../operations/failover/standby-change.ts'
 import { beginDeployment } from '../../operations/projects/deployment.ts'
+import { readClusterLoad } from '../../resources/cluster-load.ts'
 import { spreadNotifySettings } from '../../resources/notify-settings.ts'
 import { type Resources, resourcesOf } from '../../resources/resources.ts'
 import { listJobs } from '../../store/job-records.ts'
@@ -36,6 +39,7 @@ export async function protectProjects(resources: Resources, onlyProject?: string
   await spreadNotifySettings(resources).catch((error) =>
     resources.log(`Warning: cannot copy the notification settings: ${messageOf(error)}`),
   )
+  const changes = standbyChanges(await readClusterLoad(resources))
   for (const [project, { failovers, scheduledJobs, backups }] of await resources.records.projects()) {
     if ((onlyProject ?? project) !== project) continue
     if (!(failovers || scheduledJobs)) {
@@ -43,9 +47,12 @@ export async function protectProjects(resources: Resources, onlyProject?: string
       continue
     }
     try {
+      const host = changes.find((each) => each.project === project)?.host
+      const isChanged =
+        host !== undefined && (await tryToChangeStandbys(resources, project, targetsOn(host, failovers)))
       const deployment = await beginDeployment(resources, project)
       deployment.backups.rewritePlans()
-      deployment.failover.replacesUnarmedPlans = true
+      deployment.failover.replacesUnarmedPlans = !isChanged
       deployment.jobs.replacesPlans = true
       await deployment.end()
       const { record, unobservedHosts } = deployment.state
@@ -64,4 +71,10 @@ export async function protectProjects(resources: Resources, onlyProject?: string
     }
   }
   return results
+}
+
+/** Gives all units of `x-rollcall` the same standby, so that they stay together after a takeover. */
+function targetsOn(host: string, failovers: Record<string, FailoverAssignment> = {}): StandbyTargets {
+  const units = Object.entries(failovers).filter(([, { members, owner }]) => members?.length && owner !== host)
+  return new Map(units.map(([unit]) => [unit, host]))
 }

@@ -9,6 +9,7 @@ import type { Cluster } from '../../engine/cluster.ts'
 import { messageOf, PluginError } from '../../model/errors.ts'
 import { resourcesOf } from '../../resources/resources.ts'
 import { tokenAdvice } from '../access/deploy-token.ts'
+import { balanceLines, balanceReport } from '../balance/balance-report.ts'
 import { parseOperands, UsageError } from '../command-line.ts'
 import { withLaptopStep } from '../warnings/laptop-steps.ts'
 import { statusWarnings } from '../warnings/status-warnings.ts'
@@ -49,8 +50,10 @@ export async function status(
   })
   const Warnings = (await statusWarnings(opened, cluster.Warnings ?? [], { projects, project })).map(forLaptop)
   const warnings = { ...(Warnings.length > 0 && { Warnings }), ...(DataWarnings.length > 0 && { DataWarnings }) }
+  const Balance = await balanceReport(resources, name)
   const Recovery = report.Overview && recoveryPromise(report.Overview)
-  if (format === 'json') print(withEscapedControls(JSON.stringify({ ...report, Recovery, ...warnings }, null, 2)))
+  if (format === 'json')
+    print(withEscapedControls(JSON.stringify({ ...report, Recovery, ...warnings, Balance }, null, 2)))
   else {
     const paragraphs = [
       [report.Headline],
@@ -61,6 +64,7 @@ export async function status(
       DataWarnings.map(({ Project, Text }) => `Warning: in ${Project}, ${Text}`),
       ...Warnings.map((warning) => wrappedProblem({ ...warning, Title: `Warning: ${warning.Title}` }, width)),
       ...report.Problems.map((problem) => wrappedProblem(problem, width)),
+      balanceLines(Balance, width),
     ]
     print(paragraphs.flatMap((lines) => lines.map(oneLine).join('\n') || []).join('\n\n'))
   }

@@ -1,6 +1,7 @@
 /** What a project's record says about the failover of its services. Field names are stored; never rename them. Pure. */
 import type { Ownership } from 'registry/ownership'
 import { composeIdentity } from '../labels.ts'
+import type { HostBinding } from '../placement/host-binding.ts'
 import type { PublishedPort } from '../placement/ports.ts'
 import { contains, type ProjectMount } from '../placement/project-data.ts'
 import { listOf } from '../placement/wording.ts'
@@ -26,6 +27,9 @@ export interface FailoverAssignment {
   /** The hosts that have the current plan. Placement keeps `ports` free on them. */
   preparedHosts?: string[] | undefined
   ports?: PublishedPort[] | undefined
+  /** The hosts that could not stand by at the last deployment, for another reason than a drain. */
+  unsuitableHosts?: string[] | undefined
+  binding?: HostBinding | undefined
   /** Changes with the project's images. */
   images?: string | undefined
   /** As in `FailoverData`. */

@@ -1,4 +1,5 @@
 /** Chooses a host for each container among the candidates of its group. Pure. */
+import { union } from '../lists.ts'
 import { isHeldByTraefik, traefikPortRemedy } from '../sites/traefik-ports.ts'
 import { candidatesOf, causesOf, type Obstacle, previousHostsOf } from './candidates.ts'
 import { anchorOf, drainObstacleOf, isDrained, usesHardware } from './drained-hosts.ts'
@@ -91,7 +92,13 @@ function rankingOf(input: PlacementInput, groups: readonly Group[]): string[] {
     ]
     return { name, score: counts.reduce((score, { length }) => score * (groups.length + 1) + length, 0) }
   })
-  return scores.sort((a, b) => b.score - a.score).map(({ name }) => name)
+  const order = union(
+    input.roomiestHosts,
+    input.hosts.map(({ name }) => name),
+  )
+  return scores
+    .sort((a, b) => b.score - a.score || order.indexOf(a.name) - order.indexOf(b.name))
+    .map(({ name }) => name)
 }
 
 /** @param occupancy receives the group's containers */
@@ -281,6 +288,8 @@ function reasonOf(input: PlacementInput, group: Group, name: string, hosts: read
         : 'the rest of the project runs there',
     )
   if (requirement) return because(requirement.reason)
+  const isRoomiest = input.roomiestHosts?.includes(hosts[0] as string) && input.roomiestHosts.length > 1
+  if (isRoomiest) return because('that host has the most room for a new project with failover')
   const [connected] = input.hosts
   if (isBoundToHardware(input, group))
     return because('it uses devices or the network of the host that you connected to')

@@ -30,6 +30,8 @@ export interface PlacementInput {
   directory: string
   /** The first host is the one that the user connected to. */
   hosts: HostFacts[]
+  /** For a new project that spreads: the hosts with the most room first. Takes the place of the order of `hosts`. */
+  roomiestHosts?: string[] | undefined
   /** Where each service runs, or ran before `down`. May name hosts that have left the cluster. */
   previous: Record<string, ReplicaHosts>
   /** For each service that is in `previous` without having run there, the reason. Follows "because". */

@@ -53,6 +53,8 @@ export class ProjectFailover {
   readonly failures: string[] = []
   /** Repairs the plans that a host has lost. */
   replacesUnarmedPlans = false
+  /** The hosts that replace the present standbys if they are suitable, by the name of the unit. */
+  standbyTargets: ReadonlyMap<string, string> = new Map()
   readonly #resources: Resources
   readonly #deployment: ProjectWithRevisions
   readonly #queues = new SerialQueues()
@@ -134,7 +136,7 @@ export class ProjectFailover {
   async choose(_after: Completed<'revision'>): Promise<Standbys> {
     const { move, restore } = this.#deployment.state.record
     try {
-      if (!move && !restore) this.#units = await runningUnits(this.#resources, this.#deployment)
+      if (!move && !restore) this.#units = await runningUnits(this.#resources, this.#deployment, this.standbyTargets)
     } catch (error) {
       this.#fail(`cannot choose the standbys: ${messageOf(error)}`)
     }
@@ -157,7 +159,12 @@ export class ProjectFailover {
       this.#fail(`cannot prepare the standby of ${unitTitle(members)}: ${messageOf(error)}`)
     for (const [name, { members = [name] }] of Object.entries(record.failovers ?? {}))
       if (!this.#units.some(({ service }) => service === name)) await this.#withdraw(name).catch(failFor(members))
-    for (const unit of this.#units) await this.#arrange(unit).catch(failFor(unit.members ?? [unit.service]))
+    for (const unit of this.#units) {
+      const { service, members, unsuitableHosts, binding } = unit
+      await this.#arrange(unit).catch(failFor(members ?? [service]))
+      const assignment = record.failovers?.[service]
+      if (assignment && members) Object.assign(assignment, { unsuitableHosts: unsuitableHosts.toSorted(), binding })
+    }
     for (const [name, { owner, members = [name] }] of Object.entries(record.failovers ?? {}))
       if (this.#suspended.has(name) && this.#deployment.state.unobservedHosts.includes(owner))
         this.#fail(
@@ -198,7 +205,9 @@ export class ProjectFailover {
     const names = hosts.map(({ name }) => name).sort()
     const prepared = (before?.preparedHosts ?? names).filter((name) => !unobservedHosts.includes(name)).sort()
     const areHostsReady = `${prepared}` === `${names}` && hosts.every((host) => hasRecoveryProcess(state, host))
-    if (isInForce && hash === before.hash && areHostsReady && (ownership.isArmed || !this.replacesUnarmedPlans))
+    // The owner can replace the standby of the plan with the spare host.
+    const isCurrent = isInForce && hash === before.hash && ownership.standby === unit.standby
+    if (isCurrent && areHostsReady && (ownership.isArmed || !this.replacesUnarmedPlans))
       return this.#release(service, hosts)
     const epoch = Math.max(ownership?.epoch ?? 0, before?.epoch ?? 0, Math.floor(Date.now() / 1000)) + 1
     if (standby && unobservedHosts.includes(unit.spare))

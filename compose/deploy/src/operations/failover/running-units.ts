@@ -33,7 +33,11 @@ export interface RunningUnit extends UnitChoice {
 const upAdvice = 'Run "docker rollcall compose up -d"'
 
 /** Each container with a permit is in one of the units, because only a unit's plan lets the container start after a reboot. */
-export async function runningUnits(resources: Resources, deployment: LockedProject): Promise<RunningUnit[]> {
+export async function runningUnits(
+  resources: Resources,
+  deployment: LockedProject,
+  targets: ReadonlyMap<string, string>,
+): Promise<RunningUnit[]> {
   const { state, recovery } = deployment
   const { record } = state
   const services = askingServices(state)
@@ -50,7 +54,7 @@ export async function runningUnits(resources: Resources, deployment: LockedProje
     inspected.toSorted((a, b) => (a.name < b.name ? -1 : 1)),
     ({ identity }) => inspected.filter((other) => conditions[identity.service]?.[other.identity.service]),
   )
-  const choices = await standbyChoices(resources, recovery, state, input, services)
+  const choices = await standbyChoices(resources, recovery, state, input, services, { targets })
   const unitOf = (choice: UnitChoice, reason?: string): RunningUnit => {
     const { service, members = [service] } = choice
     const own = all.filter(({ identity }) => members.includes(identity.service))

@@ -3,6 +3,8 @@ import { portText, publishLabel } from 'registrator/following-ports'
 import { dataUnit } from 'registry/ownership'
 import type { Host } from '../../engine/hosts.ts'
 import { backupPolicyOf, intervalText } from '../../model/backups/backup-policy.ts'
+import type { ClusterLoad } from '../../model/balance/cluster-load.ts'
+import { sortedBy, standbyOrder } from '../../model/balance/host-order.ts'
 import { failoverPolicyOf, isInUnit, votersMin } from '../../model/failover/failover-policy.ts'
 import { timing } from '../../model/failover/ownership-machine.ts'
 import { mirrorIntervalMax, settingsKey } from '../../model/failover/project-settings.ts'
@@ -12,10 +14,12 @@ import { dataMembersOf, serviceSettingsOf } from '../../model/failover/unit-memb
 import { excessiveLoss, hasDataIn, hasSharedDataIn, obstacleText } from '../../model/failover/unit-obstacles.ts'
 import { union } from '../../model/lists.ts'
 import { followingPortsOf } from '../../model/placement/following-ports.ts'
+import { type HostBinding, hostBindingOf } from '../../model/placement/host-binding.ts'
 import type { PlacementInput, ServicePlacement } from '../../model/placement/placement-shapes.ts'
 import { hostBoundPortsOf } from '../../model/placement/ports.ts'
 import { listOf } from '../../model/placement/wording.ts'
 import type { RecoveryHosts } from '../../resources/backups/recovery-hosts.ts'
+import { readClusterLoad } from '../../resources/cluster-load.ts'
 import type { Resources } from '../../resources/resources.ts'
 import { inRegistry } from '../../store/records.ts'
 import { serviceOf } from '../backups/backed-up-data.ts'
@@ -30,25 +34,36 @@ export interface UnitChoice extends StandbyChoice, Unit {
   standby: string
   /** The next best host, which replaces a standby that is lost; '' if there is none. */
   spare: string
+  /** As in `FailoverAssignment`. */
+  unsuitableHosts: string[]
+  binding: HostBinding
 }
 
-/**
- * For each unit of these services. Leaves out the services that ROLLCALL_FAILOVER skips.
- * @param hostsWithoutMirrors each is an obstacle to settings that need a mirror. Any other host without mirrors, such as a host that has
- * joined since the settings were accepted, is only left out.
- */
+interface ChoiceOptions {
+  /**
+   * Each is an obstacle to settings that need a mirror. Any other host without mirrors, such as a host that has joined since the settings
+   * were accepted, is only left out.
+   */
+  hostsWithoutMirrors?: readonly string[]
+  /** The hosts that replace the present standbys if they are suitable, by the name of the unit. */
+  targets?: ReadonlyMap<string, string>
+}
+
+/** For each unit of these services. Leaves out the services that ROLLCALL_FAILOVER skips. */
 export async function standbyChoices(
-  { hosts, registry }: Resources,
+  resources: Resources,
   recovery: RecoveryHosts,
   { record }: ProjectState,
   input: PlacementInput,
   services: ReadonlyMap<string, ServiceDefaults>,
-  hostsWithoutMirrors: readonly string[] = [],
+  { hostsWithoutMirrors = [], targets }: ChoiceOptions = {},
 ): Promise<UnitChoice[]> {
+  const { hosts, registry } = resources
   const { value: voters } = await inRegistry(() => registry.status.peers())
   const knowingModes = await recovery.knowingMirrors()
   const hostsWithoutModes = (await recovery.capable()).flatMap((host) => (knowingModes.includes(host) ? [] : host.name))
   const choices: UnitChoice[] = []
+  let load: Promise<ClusterLoad> | undefined
   for (const unit of unitsOf(input, services)) {
     const { service, members, policy } = unit
     const able = await ableHosts(recovery, unit)
@@ -63,15 +78,37 @@ export async function standbyChoices(
     })
     if (choice.isInherent && !policy.isExplicit) continue
     const former = [
+      targets?.get(service),
       record.failovers?.[service]?.standby,
       ...(members ?? [service]).map((name) => record.backups?.[`${input.project.name}.${name}`]?.receiver?.name),
       ...(record.failovers?.[service]?.preparedHosts ?? []),
     ]
-    const cost = (host: string): number =>
-      (able.some(({ name }) => name === host) ? 0 : 10_000) +
-      (former.includes(host) ? former.indexOf(host) : 1000 + choices.filter(({ standby }) => standby === host).length)
-    const [standby = '', spare = ''] = choice.hosts.toSorted((a, b) => cost(a) - cost(b) || (a < b ? -1 : 1))
-    choices.push({ ...choice, ...unit, standby, spare: members ? spare : '' })
+    const [owner = ''] = (members ?? [service]).flatMap((name) => Object.values(input.previous[name] ?? {}))
+    const preferred = [...former]
+    if (members && choice.hosts.filter((host) => !former.includes(host)).length > 1) {
+      load ??= readClusterLoad(resources)
+      const { hosts: rooms, projects } = await load
+      const others = projects.filter(({ project }) => project !== input.project.name)
+      const own = projects.find(({ project }) => project === input.project.name)
+      // The units of a project stay together after a takeover.
+      const siblings = [own?.standby, ...choices.flatMap((each) => (each.members ? each.standby : []))]
+      preferred.push(...siblings, ...standbyOrder({ hosts: rooms, projects: others }, owner, own))
+    }
+    const [standby = '', spare = ''] = sortedBy(choice.hosts.toSorted(), (host) => [
+      Number(!able.some(({ name }) => name === host)),
+      preferred.includes(host) ? preferred.indexOf(host) : preferred.length,
+      choices.filter((each) => each.standby === host).length,
+    ])
+    choices.push({
+      ...choice,
+      ...unit,
+      standby,
+      spare: members ? spare : '',
+      unsuitableHosts: input.hosts.flatMap(({ name, isDrained }) =>
+        name === owner || isDrained || choice.hosts.includes(name) ? [] : name,
+      ),
+      binding: hostBindingOf(input, members ?? [service]),
+    })
   }
   return choices
 }
@@ -140,7 +177,7 @@ export async function plannedStandbys(
   for (const [name, { replicas }] of Object.entries(placed))
     if (selected.includes(name)) input.previous[name] = replicas
   const hostsWithoutMirrors = (await recovery.lackingMirrors()).map(({ name }) => name)
-  const choices = await standbyChoices(resources, recovery, state, input, services, hostsWithoutMirrors)
+  const choices = await standbyChoices(resources, recovery, state, input, services, { hostsWithoutMirrors })
   return choices.filter(({ service, members = [service] }) => members.some((name) => selected.includes(name)))
 }
 

@@ -1,6 +1,7 @@
 /** Gathers the facts that placement needs, once for each command, and calls the pure planner. Changes nothing in the cluster. */
 
 import type { Located } from '../../engine/inventory.ts'
+import { ownerOrder } from '../../model/balance/host-order.ts'
 import { dataSettingsOf } from '../../model/data-settings.ts'
 import type { ContainerSummary, EngineInfo } from '../../model/docker-shapes.ts'
 import { standbyPortsOn } from '../../model/failover/failover-records.ts'
@@ -13,12 +14,15 @@ import type { ComposeProject } from '../../model/placement/compose-project.ts'
 import { architectureOf } from '../../model/placement/constraints.ts'
 import { countGlobalServices, predictContainerNumbers } from '../../model/placement/container-counts.ts'
 import { replicaCountOf } from '../../model/placement/groups.ts'
+import { spreadsByRoom } from '../../model/placement/host-binding.ts'
 import { placeProject } from '../../model/placement/placement.ts'
 import type { HostFacts, Placement, PlacementInput, ReplicaHosts } from '../../model/placement/placement-shapes.ts'
 import { clashOf, fixedPortsOf, type PublishedPort } from '../../model/placement/ports.ts'
 import { type DataItem, dataOf } from '../../model/placement/project-data.ts'
 import type { ProjectRecord, VolumeRecord } from '../../model/project-record.ts'
 import { sharedIn } from '../../model/shared-data.ts'
+import { RecoveryHosts } from '../../resources/backups/recovery-hosts.ts'
+import { readClusterLoad } from '../../resources/cluster-load.ts'
 import { checkoutIdOf, hasLocalData } from '../../resources/files/checkout.ts'
 import { checkSources } from '../../resources/files/sources.ts'
 import type { NetworkSurvey } from '../../resources/networks/networks.ts'
@@ -137,6 +141,7 @@ export class ProjectPlanner {
       project: { ...project, unitMembers, sharedData },
       directory,
       hosts,
+      roomiestHosts: Object.keys(previous).length === 0 ? await this.#roomiestHosts({ project, directory }) : undefined,
       networks,
       previous,
       preferences,
@@ -202,6 +207,16 @@ export class ProjectPlanner {
     const locations = [...this.#data].filter(([key]) => key.startsWith('project:')).map(([, location]) => location)
     const hasCopy = locations.some(({ hosts, inPlaceOn }) => hosts.includes(host) && !inPlaceOn?.includes(host))
     return !hasCopy && locations.some(({ inPlaceOn }) => inPlaceOn?.includes(host))
+  }
+
+  /** Undefined unless the project spreads. Leaves out the hosts that could not run the project's units. */
+  async #roomiestHosts(model: ProjectModel): Promise<string[] | undefined> {
+    if (!spreadsByRoom(model)) return undefined
+    const [load, able] = await Promise.all([
+      readClusterLoad(this.#resources),
+      new RecoveryHosts(this.#resources).knowingUnits(),
+    ])
+    return ownerOrder(load).filter((name) => able.some((host) => host.name === name))
   }
 
   #readRecords(): Promise<[Map<string, ProjectRecord>, Map<string, VolumeRecord>]> {
