@@ -1,17 +1,23 @@
-/** `docker rollcall host reboot`: reboots hosts in turn. Each host first hands its units over to their standbys. */
+/** `docker rollcall host reboot`: reboots hosts in turn. Each host first hands its units over to their standbys, and then gets them back. */
 import { print, printError } from 'registrator/print'
 import type { OverviewShape } from 'registry/overview'
 import { dataUnit } from 'registry/ownership'
 import { fail } from 'rollcall-installer/lib/errors'
 import { phase } from 'rollcall-installer/lib/phases'
 import type { Clock } from '../../engine/clock.ts'
+import { takeoverShortages } from '../../model/balance/cluster-load.ts'
+import { placeholderPrefix } from '../../model/failover/failover-plan.ts'
+import { union } from '../../model/lists.ts'
+import { listOf } from '../../model/placement/wording.ts'
+import { withoutNewRuns } from '../../operations/jobs/job-holds.ts'
+import { readClusterLoad } from '../../resources/cluster-load.ts'
 import type { Resources } from '../../resources/resources.ts'
+import { shortageText } from '../balance/balance-report.ts'
+import { handoverCommand } from '../balance/handover-target.ts'
 import { UsageError } from '../command-line.ts'
-import { failOver } from '../commands/failover.ts'
 import { requireMember } from '../commands/hosts.ts'
 import {
   awaitNoObstacle,
-  awaitScheduledJobs,
   examineMembers,
   type OwnedUnit,
   overviewOf,
@@ -20,10 +26,12 @@ import {
   unitsOf,
   unreadyStandby,
 } from './connected-cluster.ts'
-import { type ContainerState, namesOf, type Server } from './host-machine.ts'
+import { namesOf, type Server } from './host-machine.ts'
 import type { HostOptions } from './host-options.ts'
 import type { Laptop } from './laptop.ts'
 import { reviewAndApply } from './plan-review.ts'
+import { RebootAnnouncement } from './reboot-announcement.ts'
+import { projectsHandedOver, RebootHandovers } from './reboot-handovers.ts'
 import { RebootTurn } from './reboot-turn.ts'
 
 /** What stops while one of these hosts is down. */
@@ -45,7 +53,7 @@ export async function rebootHosts(laptop: Laptop, options: HostOptions): Promise
   if (!/^[1-9]\d*$/.test(timeout))
     throw new UsageError(`--timeout: expected a number of seconds, received "${timeout}"`)
   const seconds = Number(timeout)
-  const [hosts, units, overview] = await laptop.withCluster(async (cluster) => {
+  const [hosts, units, overview, load] = await laptop.withCluster(async (cluster) => {
     for (const name of operands) requireMember(cluster, name)
     const deployment = await runningDeployment(cluster)
     if (deployment) fail(deployment)
@@ -53,9 +61,11 @@ export async function rebootHosts(laptop: Laptop, options: HostOptions): Promise
       await examineMembers(laptop, cluster, (name) => flags.has('all') || operands.includes(name), 'a reboot'),
       await unitsOf(cluster),
       await overviewOf(cluster),
+      await readClusterLoad(cluster),
     ] as const
   })
-  // If an owner reboots after its standby, the data moves only once. The reboot of this machine ends the command.
+  const shortages = takeoverShortages(load.hosts, load.units)
+  // An update that keeps a host from booting should meet the host with the least data first. The reboot of this machine ends the command.
   const rank = ({ name, machine }: Server): number =>
     !machine.isLocal ? units.filter(({ owner, unit }) => owner === name && unit === dataUnit).length : units.length + 1
   hosts.sort((a, b) => rank(a) - rank(b))
@@ -75,59 +85,92 @@ export async function rebootHosts(laptop: Laptop, options: HostOptions): Promise
   }
 
   const remaining = hosts.map(({ name }) => name)
-  const advice = (): string =>
-    remaining.length > 0
-      ? `No further host was rebooted. Fix the cause, then run "docker rollcall host reboot ${remaining.join(' ')}".`
-      : 'For the cause, run "docker rollcall status".'
-  const phases = hosts.flatMap((host) =>
-    phase(
-      `Hand the work of ${host.name} over, reboot the host, and ${host.machine.isLocal ? 'end, because it is this machine' : 'wait until it is back'}`,
-      async () => {
-        const turn = new RebootTurn(host)
-        await turn.requireQuorum()
-        await laptop.withCluster((cluster) => handOverWork(cluster, host.name, seconds))
-        const before = { bootMark: await host.machine.bootMark(), containers: await host.machine.containerStates() }
+  const projects = union(...remaining.map((name) => projectsHandedOver(units, name)))
+  const announcement = new RebootAnnouncement(laptop, { hosts: [...remaining], projects })
+  let handovers: RebootHandovers | undefined
+
+  async function rebootInTurn(host: Server): Promise<void> {
+    const { name, machine } = host
+    const turn = new RebootTurn(host)
+    const own = new RebootHandovers(name)
+    const failFor = (obstacle: string | undefined): void => {
+      if (obstacle) fail(`${name} is not ready ${timeout} seconds after its reboot: ${obstacle}.`)
+    }
+    const untilSafe = async (cluster: Resources): Promise<void> =>
+      failFor(await awaitNoObstacle(laptop.clock, seconds, () => newRisk(cluster)))
+    handovers = own
+    await turn.requireQuorum()
+    const { running, obstacle } = await announcement.withCluster(name, (cluster) =>
+      withoutNewRuns(cluster, name, async () => {
+        await own.handOver(cluster, seconds)
+        const before = { bootMark: await machine.bootMark(), running: await runningContainers(host) }
         const turnObstacle = await awaitNoObstacle(laptop.clock, seconds, () => turn.take())
-        if (turnObstacle) fail(`${host.name} was not rebooted: ${turnObstacle}`)
-        const bootObstacle = await reboot(laptop.clock, host, before, seconds).finally(() => turn.release())
-        remaining.shift()
-        const obstacle =
-          bootObstacle ||
-          (await laptop.withCluster((cluster) => awaitNoObstacle(laptop.clock, seconds, () => newRisk(cluster))))
-        if (obstacle) fail(`${host.name} is not ready ${timeout} seconds after its reboot: ${obstacle}.`)
-      },
+        if (turnObstacle) fail(`${name} was not rebooted: ${turnObstacle}`)
+        return { ...before, obstacle: await reboot(laptop.clock, host, before, seconds).finally(() => turn.release()) }
+      }),
+    )
+    remaining.shift()
+    failFor(obstacle)
+    await announcement.withCluster(name, async (cluster) => {
+      await untilSafe(cluster).finally(() => warnOfStopped(host, running))
+      await own.handBack(cluster)
+      await untilSafe(cluster)
+    })
+  }
+
+  function advice(): string {
+    const next =
+      remaining.length > 0
+        ? `No further host was rebooted. Fix the cause, then run "docker rollcall host reboot ${remaining.join(' ')}".`
+        : 'For the cause, run "docker rollcall status".'
+    return [next, ...returnAdvice(handovers?.returnCommands ?? [])].join(' ')
+  }
+
+  const phases = hosts.flatMap((host) => phase(turnTitle(host, units), () => rebootInTurn(host)))
+  const notes = [
+    ...(projects.length > 0 ? [`Each handover stops the project's services for a moment, and loses no data.`] : []),
+    ...hosts
+      .filter(({ machine }) => machine.isLocal)
+      .flatMap(({ name }) => returnAdvice(projectsHandedOver(units, name).map((each) => handoverCommand(each, name)))),
+    ...shortages.filter(({ owner }) => remaining.includes(owner)).map((each) => `Warning: ${shortageText(each)}`),
+    ...outagesIn(overview, hosts).map(
+      ({ Host, Subject, Text }) => `Warning: while ${Host} reboots, ${Subject} ${Text}.`,
     ),
-  )
-  const notes = outagesIn(overview, hosts).map(
-    ({ Host, Subject, Text }) => `Warning: while ${Host} reboots, ${Subject} ${Text}.`,
-  )
+  ]
   // With a project, the overview has this warning.
   if (!overview) notes.push(...(await quorumWarnings(hosts, 'reboots')))
-  if (await reviewAndApply(options, phases, notes, advice)) print(`Rebooted ${namesOf(hosts)}.`)
+  if (await reviewAndApply(options, phases, notes, advice).finally(() => announcement.end()))
+    print(`Rebooted ${namesOf(hosts)}.`)
   return 0
 }
 
-async function handOverWork(cluster: Resources, name: string, seconds: number): Promise<void> {
-  await awaitScheduledJobs(cluster, name, seconds)
-  // Another user may have started a deployment since the plan was shown.
-  const deployment = await awaitNoObstacle(cluster.clock, seconds, () => runningDeployment(cluster))
-  if (deployment) fail(deployment)
-  for (const { project, unit, owner, isArmed } of await unitsOf(cluster))
-    if (owner === name && isArmed) await failOver(cluster, project, unit, true)
+function turnTitle({ name, machine }: Server, units: readonly OwnedUnit[]): string {
+  const projects = listOf(projectsHandedOver(units, name))
+  const start = projects ? `Hand ${projects} over, reboot ${name}` : `Reboot ${name}`
+  if (machine.isLocal) return `${start}, and end, because it is this machine`
+  return projects ? `${start}, and hand ${projects} back` : `${start}, and wait until it is back`
+}
+
+const returnAdvice = (commands: readonly string[]): string[] =>
+  commands.length > 0 ? [`To return the projects afterwards, run ${listOf(commands.map((each) => `"${each}"`))}.`] : []
+
+/** Without the placeholders of standbys, which the recovery process creates anew. */
+async function runningContainers({ machine }: Server): Promise<string[]> {
+  return (await machine.containerStates())
+    .filter(({ name, state }) => state !== 'stopped' && !name.startsWith(placeholderPrefix))
+    .map(({ name }) => name)
 }
 
 /** @returns why the host is not ready */
 async function reboot(
   clock: Clock,
   { machine, name }: Server,
-  before: { bootMark: string; containers: readonly ContainerState[] },
+  before: { bootMark: string; running: readonly string[] },
   timeout: number,
 ): Promise<string | undefined> {
-  const running = before.containers.flatMap(({ name, state }) => (state === 'stopped' ? [] : name))
   await machine.startReboot()
-  let stopped: string[] = []
   let hasBooted = false
-  const obstacle = await awaitNoObstacle(clock, timeout, async () => {
+  return awaitNoObstacle(clock, timeout, async () => {
     if (!hasBooted) {
       await machine.reconnect()
       hasBooted = (await machine.bootMark()) !== before.bootMark
@@ -135,14 +178,20 @@ async function reboot(
     }
     const health = await machine.ask('await-healthy', { host: name, goal: 'votes', seconds: 5 })
     if (!health?.ok) return `its agent is not healthy${health ? ` (${health.obstacle})` : ''}`
-    const containers = (await machine.containerStates()).filter((each) => running.includes(each.name))
-    stopped = containers.flatMap(({ name, state }) => (state === 'stopped' ? name : []))
-    const starting = containers.find(({ state }) => state === 'starting')
+    const starting = (await machine.containerStates()).find(
+      (each) => each.state === 'starting' && before.running.includes(each.name),
+    )
     return starting && `${starting.name} is still starting`
   })
+}
+
+/** Call when the recovery process has had the time to start the containers of its units. */
+async function warnOfStopped({ machine, name }: Server, running: readonly string[]): Promise<void> {
+  const stopped = (await machine.containerStates())
+    .filter((each) => each.state === 'stopped' && running.includes(each.name))
+    .map((each) => each.name)
   if (stopped.length > 0)
     printError(
       `Warning: these containers on ${name} have not started again: ${stopped.join(', ')}. Start them, and give them a restart policy such as "unless-stopped".`,
     )
-  return obstacle
 }
