@@ -36,6 +36,7 @@
 #   scripts/soak.sh histories [SEEDS [--on doubles] [--steps N] [--failover]]  random histories of a project on doubles with the real restic, each restore or takeover compared with a model (default 1-200)
 #   scripts/soak.sh docker-histories [SEEDS [--steps N]]  the same on three Docker hosts (default 1-10, with 5 steps; as root)
 #   scripts/soak.sh backup-months [SEEDS]  120 simulated days of backups with growth, full disks, outages, wrong clocks, handovers and a lying sender (default 1-200)
+#   scripts/soak.sh balance [SEEDS]         up to 20 projects on doubles, with losses, reboots and the advice of `status` (default 1-200)
 #   scripts/soak.sh host-sequences [SEEDS]  random `init` and `host` commands on doubles, with lost connections and failing hosts (default 1-200)
 #   scripts/soak.sh job-sequences [SEEDS]  random Compose commands, edits, prunes and takeovers on doubles, each minute's scheduled jobs compared with a model (default 1-200)
 #   scripts/soak.sh history-bugs [SEEDS [NAME]]  the histories, those months and those commands find each planted bug, and after how many seeds
@@ -185,6 +186,7 @@ soak() {
       node scripts/soak/histories.ts --on docker --steps 5 --seeds "${count:-1-10}" "${@:3}"
       ;;
     backup-months) node scripts/soak/backup-months.ts "${count:-1-200}" ;;
+    balance) node scripts/soak/balance.ts "${count:-1-200}" ;;
     host-sequences) node scripts/soak/host-sequences.ts "${count:-1-200}" ;;
     job-sequences) node scripts/soak/job-sequences.ts "${count:-1-200}" ;;
     history-bugs) node scripts/soak/history-bugs.ts "${@:2}" ;;
@@ -246,7 +248,7 @@ soak() {
       ;;
     all) for each in raft sim agents gossip processes faults properties; do soak "$each"; done ;;
     *)
-      echo "scripts/soak.sh: expected raft, sim, agents, gossip, swarm, fuzz-gossip, fuzz-rpc, fuzz-http, fuzz-dns, dns-saturation, busy-cores, dns-changes, idle, clients, peer, waits, go-library, processes, slow-disk, upgrades, faults, cuts, chaos, network, nat, nat-speed, kernel-relay, real-host, names, projects, differential, sequences, histories, docker-histories, backup-months, host-sequences, job-sequences, history-bugs, mirrors, mirror-bugs, deploy-speed, updates, host-loss, healthy-services, month, move-speed, backup-speed, failover-speed, quickstart, registrator, explore, seeded, properties or all, received \"$name\"" >&2
+      echo "scripts/soak.sh: expected raft, sim, agents, gossip, swarm, fuzz-gossip, fuzz-rpc, fuzz-http, fuzz-dns, dns-saturation, busy-cores, dns-changes, idle, clients, peer, waits, go-library, processes, slow-disk, upgrades, faults, cuts, chaos, network, nat, nat-speed, kernel-relay, real-host, names, projects, differential, sequences, histories, docker-histories, backup-months, balance, host-sequences, job-sequences, history-bugs, mirrors, mirror-bugs, deploy-speed, updates, host-loss, healthy-services, month, move-speed, backup-speed, failover-speed, quickstart, registrator, explore, seeded, properties or all, received \"$name\"" >&2
       exit 2
       ;;
   esac

@@ -12,6 +12,7 @@ const program = (address: string) => `http.createServer(async (request, response
 }).listen(${port}, '${address}', () => console.log('ready'))`
 
 export class AlertReceiver {
+  readonly origin: string
   readonly url: string
   readonly heartbeatUrl: string
   readonly #address: string
@@ -20,8 +21,9 @@ export class AlertReceiver {
 
   /** @param address of the switch. `Pebble.start` adds the default address */
   constructor(hosts: Hosts, address = '10.0.77.1') {
-    this.url = `http://${address}:${port}/alerts`
-    this.heartbeatUrl = `http://${address}:${port}/heartbeat`
+    this.origin = `http://${address}:${port}`
+    this.url = `${this.origin}/alerts`
+    this.heartbeatUrl = `${this.origin}/heartbeat`
     this.#address = address
     this.#hosts = hosts
     this.#log = join(dirname(hosts.disk('host1')), 'alerts.log')
@@ -31,6 +33,12 @@ export class AlertReceiver {
     const command = ['netns', 'exec', `${this.#hosts.set}-switch`, process.execPath, '-e', program(this.#address)]
     spawn('ip', command, { stdio: ['ignore', openSync(this.#log, 'w'), 'ignore'] }).unref()
     await until('the receiver of alerts listens', () => readFileSync(this.#log, 'utf8').includes('ready'))
+  }
+
+  /** The rest of the path of each request whose path has this prefix. */
+  pathsBelow(prefix: string): string[] {
+    const lines = readFileSync(this.#log, 'utf8').split('\n').slice(0, -1)
+    return lines.flatMap((line) => (line.startsWith(prefix) ? line.slice(prefix.length).trim() : []))
   }
 
   /** The body of each alert so far, the oldest first. */
