@@ -5,6 +5,8 @@ import { syncBuiltinESMExports } from 'node:module'
 import { text } from 'node:stream/consumers'
 import { mock } from 'node:test'
 import { assertMentions } from '../../../test/mentions.ts'
+import type { HostName } from './backup-bench.ts'
+import { builtId } from './image-store.ts'
 import { ProjectBench } from './project-bench.ts'
 import type { ServiceEntry } from './project-file.ts'
 
@@ -76,6 +78,85 @@ describe('cleanup', function () {
     assert.equal(versions(), '234567')
     await bench.expect('prune --yes')
     assert.equal(versions(), '34567')
+  })
+
+  describe('of the versions of one name', () => {
+    const buildOf = (version: number) => ({ method: 'POST', path: `/build?t=site:latest&remote=${version}` })
+    const build = (version: number) => bench.command((client) => client.stream(buildOf(version)).then(text))
+    const builtOn = (host: HostName): string =>
+      [1, 2, 3, 4, 5, 6, 7, 8, 9].filter((each) => bench.engineOf(host).images?.find(builtId(`${each}`))).join('')
+
+    /** host1 builds. */
+    async function release(first: number, last: number, web: ServiceEntry = {}): Promise<void> {
+      for (let version = first; version <= last; version++) {
+        await build(version)
+        await bench.apply({ web: { image: 'site:latest', host: 'host2', labels: { version: `${version}` }, ...web } })
+      }
+    }
+
+    it('leaves the host that builds with the versions of the revisions', async () => {
+      bench.settings = { 'prune-images': true }
+      await release(1, 7)
+      assert.equal(builtOn('host2'), '34567')
+      assert.equal(builtOn('host1'), '34567')
+    })
+
+    it('leaves the versions to `prune` without the setting, including a build that was never deployed', async () => {
+      await release(1, 6)
+      for (const version of [7, 8]) await build(version)
+      assertMentions(await bench.expect('prune --dry-run'), 'site:latest', builtId('1').slice(7, 19), 'host1')
+      assert.equal(builtOn('host1'), '12345678')
+      await bench.expect('prune --yes --images')
+      assert.equal(builtOn('host1'), '234568')
+      await bench.expect('compose down --volumes')
+      await bench.expect('prune --yes')
+      assert.deepEqual([builtOn('host1'), builtOn('host2')], ['', ''])
+    })
+
+    it("keeps the user's own build, and a version with a container or a second name", async () => {
+      const engine = bench.engineOf('host1')
+      await release(1, 8)
+      await engine.engine(false).stream({ method: 'POST', path: '/build?t=other:1&remote=9' }).then(text)
+      await engine.engine(false).call('POST', `/images/${builtId('2')}/tag?repo=other&tag=1`)
+      engine.create('mine', { Image: builtId('1'), Labels: {}, HostConfig: {} })
+      await bench.expect('prune --yes')
+      assert.equal(builtOn('host1'), '12456789')
+      await engine.engine(false).call('DELETE', '/containers/mine')
+      await bench.expect('prune --yes')
+      assert.equal(builtOn('host1'), '2456789')
+    })
+
+    it('keeps the version that has written the data of a backup', async () => {
+      bench.settings = { 'prune-images': true }
+      const data = { volumes: ['rows:/rows'], backup: '1h' }
+      // The host that receives the backups follows the revisions.
+      await bench.expect('drain host1')
+      await release(1, 1, data)
+      bench.writeFile('web', '/rows/file', 'row')
+      await bench.expect('backup now shop')
+      await release(2, 7)
+      assert.equal(builtOn('host1'), '134567')
+    })
+
+    it('keeps a former version that is also known by its digest', async () => {
+      await bench.command((client) => client.stream(pullOf(1)).then(text))
+      const [digest = ''] = bench.engineOf('host1').images!.find('app:1')!.RepoDigests
+      const requests = [`/images/create?fromImage=${digest}`, '/build?t=app:1&remote=1', '/build?t=app:1&remote=2']
+      for (const path of requests) await bench.command((client) => client.stream({ method: 'POST', path }).then(text))
+      await bench.apply({ web: { host: 'host2' } })
+      await bench.expect('prune --yes')
+      assert.equal(builtOn('host1'), '2')
+      assert.ok(bench.engineOf('host1').images?.find(digest))
+    })
+
+    it('clears a host that the service has left', async () => {
+      bench.settings = { 'prune-images': true }
+      await release(1, 1, { host: 'host3' })
+      await release(2, 5)
+      assert.equal(builtOn('host3'), '1')
+      await release(6, 6)
+      assert.equal(builtOn('host3'), '')
+    })
   })
 
   it('deletes the data that a move has set aside, unless a container uses that data or a host is down', async () => {

@@ -12,6 +12,9 @@ interface Image {
 /** The name under which each image was published, by its ID and by its digest. */
 export const publishedNames = new Map<string, string>()
 
+/** The ID of the image that `POST /build?remote=SOURCE` builds. */
+export const builtId = (source: string): string => `sha256:${hash('sha256', `build ${source}`)}`
+
 /** The ports that a published image exposes. Other images expose none. */
 const exposedPorts: Record<string, object> = { 'gitea:1': { '22/tcp': {}, '3000/tcp': {} } }
 
@@ -44,6 +47,7 @@ export class ImageStore {
     }
     if (route === 'GET /images/json') return [200, this.#images]
     if (route === 'POST /images/create') return this.#pull([query.get('fromImage'), ...query.getAll('tag')].join(':'))
+    if (route === 'POST /build') return this.#build(query.get('t') ?? '', query.get('remote') ?? '')
     if (route === 'POST /images/load')
       return progress(`Loaded image ID: ${this.#add({ ...(body as Image), RepoTags: [], RepoDigests: [] }).Id}\n`)
     const [, name, action] = /^\w+ \/images\/(.+?)(?:\/(json|get|tag))?$/.exec(decodeURIComponent(route)) ?? []
@@ -70,6 +74,11 @@ export class ImageStore {
     image.RepoDigests = [digest]
     if (reference === name) this.#tag(image, name)
     return progress('Pulled')
+  }
+
+  #build(name: string, source: string): Reply {
+    this.#tag(this.#add({ Id: builtId(source), RepoTags: [], RepoDigests: [] }), name)
+    return progress('Built')
   }
 
   #add(image: Image): Image {

@@ -312,4 +312,31 @@ describe('versions of images on different engines', () => {
       assert.equal(await read('host3', 'db', '/data/migrated'), version)
     }
   })
+
+  describe("with Rollcall's images, which revisions need", () => {
+    before(() => lab.images())
+
+    for (const [builder, runner, tools] of [
+      ['host1', 'host2', 'current'],
+      ['host2', 'host3', 'oldest'],
+    ] as const)
+      it(`removes the old builds from ${builder}, which does not run them, with the ${tools} Compose`, async () => {
+        connected = builder
+        toolset = tools
+        define({ web: { build: '.', ...on(runner) } }, { 'x-rollcall': { 'prune-images': true } })
+        const builtIds: string[] = []
+        for (const version of ['1', '2', '3', '4', '5', '6', '7']) {
+          setSource(version)
+          assert.doesNotMatch(await type('rollcall compose up -d --build'), /Warning: cannot/)
+          builtIds.push(await type(`${builder} images -q ${project}-web:latest`))
+        }
+        const present = await type(`${builder} images -aq`)
+        assert.deepEqual(
+          builtIds.filter((id) => present.includes(id)),
+          builtIds.slice(2),
+        )
+        await type(`rollcall rollback --yes ${project}`)
+        assert.equal(await read(runner, 'web'), '6')
+      })
+  })
 })

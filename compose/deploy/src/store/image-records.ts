@@ -35,8 +35,10 @@ const recordSchema = z.looseObject({
       seen: versionSchema,
       /** The version that the plugin has given to the host. */
       provided: z.optional(versionSchema),
-      /** The provided version, unless the host had an image of its own under the name. Only this version is ever pruned. */
+      /** The provided version, unless the host had an image of its own under the name. Only this version ever loses the name to a cleanup. */
       brought: z.optional(versionSchema),
+      /** The short IDs of the images that have been brought, oldest first. A cleanup finds the images that have lost the name by these IDs. */
+      broughtIds: z.optional(z.array(z.string())),
       /** Whether the host has not been seen with the provided version yet. */
       isArriving: z.optional(z.boolean()),
     }),

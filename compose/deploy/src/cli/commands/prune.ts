@@ -97,7 +97,7 @@ async function findItems(
   })
   for (const [name, found] of Map.groupBy(oldImages, (image) => image.name)) {
     const { projects: users, copies } = found[0] as OldImage
-    if (found.length === users.length)
+    if (found.length >= users.length)
       for (const { host, size } of copies)
         items.push({ projects: users, kind: 'image', host: host.name, name, size, isRedundant: false })
   }

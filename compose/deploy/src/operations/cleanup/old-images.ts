@@ -6,14 +6,18 @@ import { union } from '../../model/lists.ts'
 import { listBackups } from '../../resources/backups/backup-list.ts'
 import { isKeptName, keptHashOf } from '../../resources/images/kept-images.ts'
 import { entryOf, type HostImage, type ImageFacts, isBrought } from '../../resources/images/version-choice.ts'
-import { spareNameOf, versionOf } from '../../resources/images/versions.ts'
+import { shortIdOf, spareNameOf, versionOf } from '../../resources/images/versions.ts'
 import type { Resources } from '../../resources/resources.ts'
 import { ImageRecords } from '../../store/image-records.ts'
 import { readRevisions } from '../../store/revision-records.ts'
 import type { LockedProject } from '../projects/locked-project.ts'
 import { ServiceVersions } from '../restores/service-versions.ts'
+import { formerVersionsOf } from './old-versions.ts'
 
 export interface OldImage {
+  /** A name that the project no longer uses, or one former version of a name. */
+  kind: 'name' | 'version'
+  /** That of a version includes the image's ID. */
   name: string
   /** All projects that have deployed the name. The copies stay until the last of these projects has released the name. */
   projects: string[]
@@ -30,31 +34,53 @@ export async function oldImagesOf(
   const { name: project, record, containers, otherContainers } = deployment.state
   const { revisions } = await readRevisions(registry, project)
   const inRevisions = revisions.flatMap(({ services }) => Object.values(services).flatMap((entry) => entry.images))
-  const candidates = [...(await new ImageRecords(registry).list())].flatMap(([name, { projects, hosts }]) => {
-    const entry = entryOf(projects, project)
-    const isRemovable = /^(?!rollcall\/)[a-zA-Z0-9][\w.:@/-]*$/.test(name) && hosts.some(({ brought }) => brought)
-    if (!entry?.isAdopted || !isRemovable || wanted.includes(name)) return []
-    // Each architecture has its own digest.
-    const hashes = union(entry.version, ...hosts.map(({ seen }) => seen)).map((digest) =>
-      keptHashOf({ name, version: [digest] }),
-    )
-    return hashes.some((hash) => inRevisions.includes(hash)) ? [] : { name, hashes }
-  })
-  // `up` has just recorded any backups. Before `prune`, the registry may have lost that record.
-  const mayHaveBackups = wanted.length === 0 || record.backups !== undefined || record.backupEpoch !== undefined
-  const inBackups = candidates.length > 0 && mayHaveBackups ? await backedUpImages(resources, deployment) : []
   const usedIds = [...containers.map(({ container }) => container), ...otherContainers.map(({ value }) => value)].map(
     ({ ImageID }) => ImageID,
   )
   const isUsed = ({ value }: HostImage): boolean =>
     usedIds.includes(value.Id) || (value.RepoTags ?? []).some(isKeptName)
+  const records = await new ImageRecords(registry).list()
+  const own = [...records].filter(
+    ([name, { projects }]) =>
+      entryOf(projects, project)?.isAdopted && /^(?!rollcall\/)[a-zA-Z0-9][\w.:@/-]*$/.test(name),
+  )
+  const names = own.flatMap(([name, { projects, hosts }]) => {
+    if (!hosts.some(({ brought }) => brought) || wanted.includes(name)) return []
+    // Each architecture has its own digest.
+    const hashes = union(entryOf(projects, project)?.version, ...hosts.map(({ seen }) => seen)).map((digest) =>
+      keptHashOf({ name, version: [digest] }),
+    )
+    return hashes.some((hash) => inRevisions.includes(hash)) ? [] : { name, hashes }
+  })
+  const formerVersions = await formerVersionsOf(
+    resources,
+    records,
+    own.map(([name]) => name),
+  )
+  const versions = formerVersions.flatMap(({ name, image }) => {
+    const hash = keptHashOf({ name, version: versionOf(image.value) })
+    return isUsed(image) || inRevisions.includes(hash) ? [] : { name, image, hash }
+  })
+  // `up` has just recorded any backups. Before `prune`, the registry may have lost that record.
+  const mayHaveBackups = wanted.length === 0 || record.backups !== undefined || record.backupEpoch !== undefined
+  const hasCandidates = names.length + versions.length > 0
+  const inBackups = hasCandidates && mayHaveBackups ? await backedUpImages(resources, deployment) : []
   const found: OldImage[] = []
-  for (const { name, hashes } of candidates) {
+  for (const { name, hashes } of names) {
     if (hashes.some((hash) => inBackups.includes(hash))) continue
     const facts = await images.versions.facts(name)
     if (facts.uses.length > 0 || facts.tagged.some(isUsed)) continue
     const projects = facts.record.projects.flatMap((entry) => (entry.isAdopted ? entry.name : []))
-    found.push({ name, projects, copies: copiesIn(facts) })
+    found.push({ kind: 'name', name, projects, copies: copiesIn(facts) })
+  }
+  const isRemovedWithName = (name: string, { value }: HostImage): boolean =>
+    found.some((each) => each.name === name && value.RepoTags?.includes(name))
+  const unneeded = versions.filter(
+    ({ name, image, hash }) => !inBackups.includes(hash) && !isRemovedWithName(name, image),
+  )
+  for (const [name, group] of Map.groupBy(unneeded, ({ name, image }) => `${name} (${shortIdOf(image.value)})`)) {
+    const copies = group.map(({ image: { host, value } }) => ({ host, reference: value.Id, size: value.Size }))
+    found.push({ kind: 'version', name, projects: [project], copies })
   }
   return found
 }
@@ -75,16 +101,17 @@ function copiesIn(facts: ImageFacts): OldImage['copies'] {
 export async function releaseOldImage(
   { images }: Resources,
   project: string,
-  { name, projects, copies }: OldImage,
+  { kind, name, projects, copies }: OldImage,
 ): Promise<boolean> {
   const removed = projects.every((each) => each === project) ? copies : []
   for (const { host, reference } of removed)
     await host.engine
       .call('DELETE', `/images/${reference}`)
       .catch((error) => error.status === 404 || Promise.reject(error))
-  await images.versions.update(name, (record) => {
-    record.projects = record.projects.filter((entry) => entry.name !== project)
-  })
+  if (kind === 'name')
+    await images.versions.update(name, (record) => {
+      record.projects = record.projects.filter((entry) => entry.name !== project)
+    })
   return removed.length > 0
 }
 

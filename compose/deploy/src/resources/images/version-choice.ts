@@ -3,7 +3,10 @@ import type { Host } from '../../engine/hosts.ts'
 import { union } from '../../model/lists.ts'
 import type { ImageRecord } from '../../store/image-records.ts'
 import type { ImageUse } from './image-uses.ts'
-import { digestsOf, type ImageDetails, isSameVersion, type Version, versionOf } from './versions.ts'
+import { digestsOf, type ImageDetails, isSameVersion, shortIdOf, type Version, versionOf } from './versions.ts'
+
+/** For each host and name. Without a cleanup, the list would grow with each build. */
+const broughtIdsMax = 200
 
 export interface HostImage {
   host: Host
@@ -79,8 +82,13 @@ export function currentRecord(facts: ImageFacts): ImageRecord {
       name: host.name,
       seen: [],
     }
-    const seen = newestOf(facts.tagged.filter((image) => image.host === host)) ?? []
-    if (isSameVersion(seen, provided)) return { ...entry, seen, provided, ...(brought && { brought }) }
+    const tagged = facts.tagged.filter((image) => image.host === host)
+    const seen = newestOf(tagged) ?? []
+    const broughtIds = union(
+      entry.broughtIds,
+      tagged.map(({ value }) => shortIdOf(value)),
+    ).slice(-broughtIdsMax)
+    if (isSameVersion(seen, provided)) return { ...entry, seen, provided, ...(brought && { brought, broughtIds }) }
     return { ...entry, seen, ...(isArriving && { provided, isArriving, ...(brought && { brought }) }) }
   })
   hosts.push(...record.hosts.filter(({ name }) => isLost(name)))

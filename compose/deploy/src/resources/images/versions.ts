@@ -48,6 +48,9 @@ export const platformManifestsOf = ({ Manifests }: ImageDetails): NonNullable<Im
 /** The values that Compose may write into a container's labels for this image. */
 export const idsOf = (image: ImageDetails): string[] => [image.Id, ...platformManifestsOf(image).map(({ ID }) => ID)]
 
+/** As `docker images` shows the ID. */
+export const shortIdOf = ({ Id }: Pick<ImageDetails, 'Id'>): string => Id.replace('sha256:', '').slice(0, 12)
+
 /** The references by which a host can pull this version. Empty for an image that was built or loaded. */
 export function digestsOf({ Id, RepoDigests, Config, Manifests, Identity, Architecture }: ImageDetails): string[] {
   // The containerd store lists a digest for every image, which is its ID. A pull leaves out the other platforms.
