@@ -88,6 +88,10 @@ describe('versions of images on different engines', () => {
   const read = (host: HostName, service: string, file = '/version') =>
     type(`${host} exec ${project}-${service}-1 cat ${file}`)
 
+  const importBaseImage = () =>
+    type(`cd ${directory}/setup
+      for host in host1 host2 host3; do tar c bin | $host import -c 'CMD ["sleep","1d"]' - small; done`)
+
   async function assertKept(commands: string): Promise<void> {
     const ids = () => type('host1 ps -q; host2 ps -q; host3 ps -q')
     const before = await ids()
@@ -121,8 +125,8 @@ describe('versions of images on different engines', () => {
     spawn('scripts/hosts.sh', serve, { cwd: root, env: lab.environment, stdio: 'ignore' })
     await type(`source ${root}/scripts/tools/debian.sh
       [ -x ${root}/.cache/busybox/bin/busybox ] || debian_unpack busybox-static bookworm ${root}/.cache/busybox
-      mkdir bin; cp ${root}/.cache/busybox/bin/busybox bin; for name in sh cat sleep; do ln -s busybox bin/$name; done
-      for host in host1 host2 host3; do tar c bin | $host import -c 'CMD ["sleep","1d"]' - small; done`)
+      mkdir bin; cp ${root}/.cache/busybox/bin/busybox bin; for name in sh cat sleep; do ln -s busybox bin/$name; done`)
+    await importBaseImage()
     await until('the registry responds', () => publish('0'))
     const cluster = await openCluster(environment())
     const proxy = createProxy({ ...cluster, log() {} })
@@ -314,7 +318,11 @@ describe('versions of images on different engines', () => {
   })
 
   describe("with Rollcall's images, which revisions need", () => {
-    before(() => lab.images())
+    before(async () => {
+      // This removes all other images.
+      lab.images()
+      await importBaseImage()
+    })
 
     for (const [builder, runner, tools] of [
       ['host1', 'host2', 'current'],
