@@ -2,11 +2,12 @@ import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import fs from 'node:fs'
 import { assertMentions } from '../../../test/mentions.ts'
+import { previewProject } from '../src/cli/commands/plan.ts'
 import { pendingSteps } from '../src/operations/projects/pending-work.ts'
 import { commitOf } from '../src/resources/files/checkout.ts'
 import { EngineDouble } from './engine-double.ts'
 import { ImageStore } from './image-store.ts'
-import type { ProjectFile } from './project-file.ts'
+import { type ProjectFile, resolvedProject } from './project-file.ts'
 import { addStarter } from './starter-double.ts'
 import { UnitBench } from './unit-bench.ts'
 
@@ -75,6 +76,23 @@ describe('an unchanged up', () => {
     assertMentions(await expectShortcut(), 'up to date')
     bench.setRelease('host3', 5)
     assertMentions(await bench.expect(up), 'every 15m')
+  })
+
+  it('repeats the warnings about ignored settings, which plan also has', async () => {
+    const file = {
+      report: { labels: { 'rollcall.schedule.cron': '0 3 1 * *' } },
+      monthly: { labels: { 'rollcall.schedule': '0 3 1-7 * sun' } },
+    }
+    const facts = ['rollcall.schedule.cron', '+sun'] as const
+    assertMentions(await bench.apply(file), ...facts)
+    assertMentions(await expectShortcut(), 'up to date', ...facts)
+    const { directory } = bench
+    const local = { project: resolvedProject('shop', directory, file), directory, services: Object.keys(file) }
+    await bench.run(async (cluster, open) => {
+      const { warnings } = await previewProject(open(cluster), { ...local, isRolling: false, removesOrphans: false })
+      assertMentions(warnings, ...facts)
+      return 0
+    })
   })
 
   it('accepts the unstarted container of a scheduled job', async () => {

@@ -79,7 +79,7 @@ export interface Dependency {
 export const dataPerHostLabel = { key: 'rollcall.data', value: 'per-host' } as const
 
 /** With the value `true`, says that a service is meant to exit. */
-const jobLabel = 'rollcall.job'
+export const jobLabel = 'rollcall.job'
 /** Has the cron expression of a scheduled job. */
 export const scheduleLabel = 'rollcall.schedule'
 

@@ -53,6 +53,18 @@ export async function expandDataKeys(
   project.expandedDataKeys = Object.fromEntries(expanded)
 }
 
+/** Returns the text itself if Compose cannot replace its variables. @param files the `--env-file`s */
+export async function expandVariables(
+  text: string,
+  project: string,
+  directory: string,
+  files: readonly string[],
+): Promise<string> {
+  if (!text.includes('$')) return text
+  const values = await interpolate({ text }, project, directory, files).catch(() => ({ text }))
+  return values.text ?? text
+}
+
 export async function interpolate(
   labels: Record<string, string>,
   project: string,

@@ -6,10 +6,12 @@ import { typedTruth } from 'registry/typed-values'
 import { lendTerminal } from '../../engine/activities.ts'
 import type { ComposeProject } from '../../model/placement/compose-project.ts'
 import { setReplicaCount } from '../../model/requested-project.ts'
+import { misplacedKeyWarnings } from '../../model/settings/misplaced-keys.ts'
 import type { ProjectModel } from '../../operations/projects/project-planner.ts'
 import { lenientConfig, readProject } from '../../proxy/docker-cli.ts'
-import { expandDataKeys, modelWith, readVariables } from '../../proxy/variables.ts'
+import { expandDataKeys, expandVariables, modelWith, readVariables } from '../../proxy/variables.ts'
 import { commitOf } from '../../resources/files/checkout.ts'
+import { readComposeSources, type SourceFiles } from '../warnings/compose-sources.ts'
 import { type ComposeArguments, isSet, requestedScales } from './compose-arguments.ts'
 import { readJobSecrets } from './job-secrets.ts'
 
@@ -19,9 +21,19 @@ export interface LocalProject extends ProjectModel {
   removesOrphans: boolean
   /** The absolute paths of the Compose files. Undefined if Compose finds the files by their default names. */
   listedFiles?: { paths: string[]; source: 'options' | 'COMPOSE_FILE' } | undefined
+  /** Only for `up`: the warnings about the `x-rollcall` keys that Compose drops. */
+  keyWarnings?: string[] | undefined
 }
 
-export const composeFileNames = ['compose.yaml', 'compose.yml', 'docker-compose.yaml', 'docker-compose.yml']
+/** In the order of Compose's preference. */
+export const composeFileNames = ['compose.yaml', 'compose.yml', 'docker-compose.yml', 'docker-compose.yaml']
+/** Without `-f` and COMPOSE_FILE, Compose reads the first of these files that exists beside the Compose file. */
+export const overrideFileNames = [
+  'compose.override.yml',
+  'compose.override.yaml',
+  'docker-compose.override.yml',
+  'docker-compose.override.yaml',
+]
 
 /** The standard input if the command line has `-f -`. Compose runs more than once, and each run needs the text. */
 export const readInput = async ({ options }: ComposeArguments): Promise<string | undefined> =>
@@ -61,15 +73,25 @@ export async function readLocalProject(parsed: ComposeArguments, input: string |
   const readsBoth =
     !givenFiles && environmentFiles.length === 0 && !process.env.COMPOSE_ENV_FILES && directory !== start
   const bothFiles = [directory, start].map((each) => join(each, '.env')).filter((file) => readsBoth && existsSync(file))
-  await expandDataKeys(project, directory, [...environmentFiles, ...bothFiles])
-  if (parsed.command === 'up') await readJobSecrets(project, directory, [...environmentFiles, ...bothFiles])
+  const variableFiles = [...environmentFiles, ...bothFiles]
+  await expandDataKeys(project, directory, variableFiles)
+  if (parsed.command === 'up') await readJobSecrets(project, directory, variableFiles)
   for (const [name, count] of requestedScales(parsed)) {
     const service = project.services[name]
     if (service !== undefined) setReplicaCount(service, count)
   }
   const paths = files.map((file) => resolve(current, file))
+  const sourceFiles: SourceFiles = {
+    paths:
+      files.length > 0 ? files.map((file) => (file === '-' ? file : resolve(current, file))) : defaultFiles(directory),
+    directory,
+    input,
+    expand: (path) => expandVariables(path, project.name, directory, variableFiles),
+  }
   return {
     ...modelWith(project, directory, variables),
+    keyWarnings:
+      parsed.command === 'up' ? misplacedKeyWarnings(project, await readComposeSources(sourceFiles)) : undefined,
     commit,
     listedFiles: paths.length > 0 ? { paths, source: givenFiles ? 'options' : 'COMPOSE_FILE' } : undefined,
     services: await affectedServices(parsed, project, named, input),
@@ -103,6 +125,14 @@ async function affectedServices(
       if (command === 'down' ? dependency : command === 'restart' && dependency?.restart) affected.add(other)
     }
   return [...affected]
+}
+
+/** The files that Compose reads if the command lists none. */
+function defaultFiles(start: string): string[] {
+  const directory = directoryWithFile(start) ?? start
+  return [composeFileNames, overrideFileNames].flatMap(
+    (names) => names.map((name) => join(directory, name)).find((path) => existsSync(path)) ?? [],
+  )
 }
 
 function directoryWithFile(directory: string): string | undefined {

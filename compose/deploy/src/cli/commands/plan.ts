@@ -7,6 +7,7 @@ import { newPortWarnings } from '../../model/placement/following-ports.ts'
 import type { Placement } from '../../model/placement/placement-shapes.ts'
 import { unsupportedKeys } from '../../model/placement/unsupported.ts'
 import { describeRevision } from '../../model/revision.ts'
+import { ignoredSettingWarnings } from '../../model/settings/ignored-settings.ts'
 import type { UpdatePolicy } from '../../model/update-policy.ts'
 import { updatePolicies } from '../../model/update-policy.ts'
 import { backupObstacles } from '../../operations/backups/backup-obstacles.ts'
@@ -171,6 +172,7 @@ export async function previewProject(resources: Resources, local: LocalProject):
     hasMirrorDefault: await usesMirrorDefault(recovery, state.record, local.project),
     modes,
     warnings: [
+      ...ignoredSettingWarnings(local),
       ...warnings,
       ...versions,
       ...failoverWarnings(state, local, standbys),

@@ -5,6 +5,7 @@ import { hasSchedule } from '../../model/jobs/job-labels.ts'
 import { composeIdentity } from '../../model/labels.ts'
 import { newPortWarnings } from '../../model/placement/following-ports.ts'
 import type { ServicePlacement } from '../../model/placement/placement-shapes.ts'
+import { ignoredSettingWarnings } from '../../model/settings/ignored-settings.ts'
 import { backupObstacles } from '../../operations/backups/backup-obstacles.ts'
 import type { UnitChoice } from '../../operations/failover/standby-choices.ts'
 import {
@@ -60,6 +61,7 @@ async function checkedPlacement(
   command: string,
 ): Promise<{ placed: Record<string, ServicePlacement>; standbys: UnitChoice[] }> {
   const { state, recovery } = deployment
+  if (command === 'up') for (const warning of ignoredSettingWarnings(local)) deployment.warnEachTime(warning)
   const obstacles: string[] = []
   const placed = await deployment.place(local, local.services).catch((error) => {
     if (!(error instanceof Refusal)) throw error

@@ -2,15 +2,8 @@
 import { existsSync, realpathSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import type { OverrideFile } from '../../model/sites/site-override.ts'
-import { composeFileNames, type LocalProject } from '../commands/local-project.ts'
+import { composeFileNames, type LocalProject, overrideFileNames } from '../commands/local-project.ts'
 
-/** Without `-f` and COMPOSE_FILE, Compose reads the first of these files that exists beside the Compose file. */
-const defaultNames = [
-  'compose.override.yml',
-  'compose.override.yaml',
-  'docker-compose.override.yml',
-  'docker-compose.override.yaml',
-]
 /** For a project whose files are listed. Compose would read a default name also in the commands that list no files. */
 const listedName = 'compose.site.yaml'
 
@@ -27,5 +20,5 @@ export function overrideFileOf({ directory, listedFiles }: LocalProject): Overri
     return { ...fileNamed(listedName), missingFrom: isListed ? undefined : listedFiles.source }
   }
   const mainName = composeFileNames.find(exists) ?? 'compose.yaml'
-  return fileNamed(defaultNames.find(exists) ?? mainName.replace('.', '.override.'))
+  return fileNamed(overrideFileNames.find(exists) ?? mainName.replace('.', '.override.'))
 }

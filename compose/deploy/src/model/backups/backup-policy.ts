@@ -7,7 +7,7 @@ import type { Labels } from '../docker-shapes.ts'
 import { Refusal } from '../errors.ts'
 
 export const backupLabel = 'rollcall.backup'
-const pauseLabel = 'rollcall.backup.max-pause'
+export const pauseLabel = 'rollcall.backup.max-pause'
 
 export interface BackupPolicy {
   interval: Millis

@@ -8,6 +8,8 @@ import type { ComposeProject } from '../placement/compose-project.ts'
 import { lossAdvice, lossRange } from './failover-policy.ts'
 
 export const settingsKey = 'x-rollcall'
+/** Matches the key, and the usual slips in it. */
+export const settingsKeySpellings = /^x-ro+l+e?[-_]?ca+l+s?$/i
 
 /** Field names are stored; never rename them. */
 export interface FailoverSettings {
@@ -36,8 +38,8 @@ export const defaultSettings: FailoverSettings = { takeoverAfter: 60_000, lossMa
 export const failoverBackups = { withMirror: '15m', withoutMirror: '2m' }
 const takeoverRange = [20_000, 86_400_000] as const
 const mirrorRange = [1000, 3_600_000] as const
-const failoverKeys = ['takeover-after', 'max-data-loss', 'mirror-interval']
-const keys = [
+export const failoverKeys = ['takeover-after', 'max-data-loss', 'mirror-interval']
+export const settingKeys = [
   'failover',
   'takeover-after',
   'backup',
@@ -54,7 +56,7 @@ const defaultBuildCache = 5e9
 export function settingsOf(project: ComposeProject): ProjectSettings {
   // Other extensions, such as `x-rollcall-labels`, can hold YAML anchors.
   const faults = Object.keys(project)
-    .filter((key) => key !== settingsKey && /^x-ro+l+e?[-_]?ca+l+s?$/i.test(key))
+    .filter((key) => key !== settingsKey && settingsKeySpellings.test(key))
     .map((key) => `${key} is not a key of Rollcall. Use ${settingsKey}.`)
   const { [settingsKey]: given = {} } = project
   if (typeof given !== 'object' || given === null || Array.isArray(given)) {
@@ -64,9 +66,9 @@ export function settingsOf(project: ComposeProject): ProjectSettings {
     return { failover: undefined, backup: undefined, faults }
   }
   const values = new Map(Object.entries(given))
-  for (const key of [...values.keys()].filter((each) => !keys.includes(each)))
+  for (const key of [...values.keys()].filter((each) => !settingKeys.includes(each)))
     faults.push(
-      `${settingsKey}.${key} is not a key of Rollcall. Use ${nearestWord(key.toLowerCase(), keys) ?? `one of ${keys.join(', ')}`}.`,
+      `${settingsKey}.${key} is not a key of Rollcall. Use ${nearestWord(key.toLowerCase(), settingKeys) ?? `one of ${settingKeys.join(', ')}`}.`,
     )
   const read = <T>(key: string, parse: (text: string) => T | undefined, advice: string): T | undefined => {
     const value = values.get(key)

@@ -3,6 +3,7 @@ import { assertMentions } from '../../../../../test/mentions.ts'
 import { matchSnapshot } from '../../../../../test/snapshot.ts'
 import type { ComposeService } from '../placement/compose-project.ts'
 import { unsupportedKeys } from '../placement/unsupported.ts'
+import { Schedule } from './schedule.ts'
 
 const faultsOf = (job: ComposeService, web: ComposeService = {}): string[] =>
   unsupportedKeys({ name: 'shop', services: { job, web } })
@@ -24,6 +25,13 @@ describe('the labels of a scheduled job', () => {
   it('name the label for a time zone that precedes the expression', () => {
     for (const schedule of ['CRON_TZ=Asia/Tokyo 0 9 * * *', ' tz="Asia/Tokyo"\n0 9 * * *'])
       assertMentions(faultsOf(scheduled(schedule)), '"0 9 * * *"', 'rollcall.schedule.timezone: Asia/Tokyo')
+  })
+
+  it('match either day field, or both after a plus sign, as the warning says', () => {
+    const nextDay = (expression: string): number =>
+      new Date(new Schedule(expression, 'UTC').next(Date.parse('2027-01-31T12:00:00Z'))).getUTCDate()
+    assert.equal(nextDay('0 3 1-7 * */7'), 1)
+    assert.equal(nextDay('0 3 1-7 * +*/7'), 7)
   })
 
   it('explain each mistake', () => {

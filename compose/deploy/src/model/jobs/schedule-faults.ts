@@ -30,6 +30,19 @@ export function scheduleFaults({ services }: ComposeProject, name: string): stri
   return faults
 }
 
+/** The schedules that are valid, but that probably do not run when their author expects. */
+export function* scheduleWarnings({ services }: ComposeProject, name: string): Generator<string> {
+  const service = services[name]
+  const expression = service?.labels?.[scheduleLabel]
+  if (expression === undefined || expressionFault(expression)) return
+  if (replicaCountOf(service) === 0)
+    yield `${name} has a schedule, but never runs, because it has 0 replicas. Remove deploy.replicas or scale; a job starts only on its schedule.`
+  const [minute, hour, day = '*', month, weekday = '*'] = expression.trim().split(/\s+/)
+  if (/^[*?]$/.test(day) || /^([*?]$|\+)/.test(weekday)) return
+  const both = [minute, hour, day, month, `+${weekday}`].join(' ')
+  yield `services.${name}.labels.${scheduleLabel} restricts both the day (${day}) and the weekday (${weekday}), so ${name} runs whenever either field matches. To require both, write "${both}".`
+}
+
 /** The label of schedules that a label is, or that its author probably meant. */
 export function meantScheduleLabel(label: string): string | undefined {
   const letters = (text: string): string => text.toLowerCase().replace(/[^a-z]/g, '')

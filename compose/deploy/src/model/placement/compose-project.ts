@@ -38,12 +38,13 @@ export interface ComposeProject {
 
 export interface ComposeService {
   image?: string
-  build?: object
+  build?: { labels?: Record<string, string>; [key: string]: unknown }
   pull_policy?: string
   platform?: string
   container_name?: string
   profiles?: string[]
   labels?: Record<string, string>
+  annotations?: Record<string, string>
   command?: string[] | null
   environment?: Record<string, string | null>
   scale?: number
@@ -90,6 +91,7 @@ export interface ComposeNetwork {
   external?: boolean
   driver?: string
   driver_opts?: Record<string, string>
+  labels?: Record<string, string>
   internal?: boolean
   enable_ipv4?: boolean
   enable_ipv6?: boolean
@@ -103,4 +105,5 @@ export interface ComposeSecret {
   /** For a scheduled job, the plugin also puts the value of the variable `environment` here. */
   content?: string
   external?: boolean
+  labels?: Record<string, string>
 }

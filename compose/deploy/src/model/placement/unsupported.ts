@@ -17,10 +17,7 @@ export function unsupportedKeys(project: ComposeProject): string[] {
   const messages = new Set(settingsOf(project).faults)
   const reject = (key: string, alternative: string) => messages.add(`${key} is not supported. ${alternative}`)
   const requireServiceLabels = (key: string, labels: Record<string, string> = {}): void => {
-    for (const label of Object.keys(labels).filter(
-      (each) =>
-        each === publishLabel || (meantBackupLabel(each) ?? meantFailoverLabel(each) ?? meantScheduleLabel(each)),
-    ))
+    for (const label of Object.keys(labels).filter(isRefusedOutsideService))
       reject(`${key}.${label}`, 'Move the label to the labels of the service.')
   }
   if (dataUnit in project.services && settingsOf(project).failover)
@@ -30,8 +27,7 @@ export function unsupportedKeys(project: ComposeProject): string[] {
   for (const [name, service] of Object.entries(project.services)) {
     for (const [label, value] of Object.entries(service.labels ?? {})) {
       const key = `services.${name}.labels.${label}`
-      if (label !== 'rollcall.host' && /^rol+-?cal+[._-](host(s|name)?|node)$/i.test(label))
-        reject(key, 'Use rollcall.host.')
+      if (label !== 'rollcall.host' && hostLabelSpellings.test(label)) reject(key, 'Use rollcall.host.')
       if (label === 'rollcall.data' && value !== 'per-host')
         reject(`${key}: "${value}"`, 'Use per-host, or remove the label.')
       if (label === interchangeableLabel && typedTruth(value).value === undefined)
@@ -65,3 +61,16 @@ export function unsupportedKeys(project: ComposeProject): string[] {
   }
   return [...messages]
 }
+
+const hostLabelSpellings = /^rol+-?cal+[._-](host(s|name)?|node)$/i
+
+const meantLabel = (label: string): string | undefined =>
+  meantBackupLabel(label) ?? meantFailoverLabel(label) ?? meantScheduleLabel(label)
+
+/** For a label that Rollcall does not know: whether the label is refused as a misspelling. */
+export const isRefusedLabel = (label: string): boolean =>
+  hostLabelSpellings.test(label) || meantLabel(label) !== undefined
+
+/** Whether the label is refused in `deploy.labels` and on a volume. */
+export const isRefusedOutsideService = (label: string): boolean =>
+  label === publishLabel || meantLabel(label) !== undefined
