@@ -225,7 +225,7 @@ export const testRows: readonly TestRow[] = [
   ['test/docker/long/deploy{,-faults,-data,-moves}', 'long', 'deploy', 550],
   ['test/docker/long/deploy-oldest', 'long', 'deploy', 200],
   ['test/docker/long/deploy-transfers', 'long', 'deploy', 120],
-  ['test/docker/long/deploy-images', 'long', 'deploy', 300],
+  ['test/docker/long/deploy-images', 'long', 'deploy', 420],
   ['test/docker/long/deploy-update', 'long', 'deploy', 400],
   ['test/docker/long/deploy-upgrade', 'long', 'deploy', 400],
   ['test/docker/long/deploy-upgrade-recovery', 'long', 'deploy', 600],

@@ -324,27 +324,41 @@ describe('versions of images on different engines', () => {
       await importBaseImage()
     })
 
-    for (const [builder, runner, tools] of [
-      ['host1', 'host2', 'current'],
-      ['host2', 'host3', 'oldest'],
-    ] as const)
-      it(`removes the old builds from ${builder}, which does not run them, with the ${tools} Compose`, async () => {
-        connected = builder
-        toolset = tools
-        define({ web: { build: '.', ...on(runner) } }, { 'x-rollcall': { 'prune-images': true } })
-        const builtIds: string[] = []
-        for (const version of ['1', '2', '3', '4', '5', '6', '7']) {
-          setSource(version)
-          assert.doesNotMatch(await type('rollcall compose up -d --build'), /Warning: cannot/)
-          builtIds.push(await type(`${builder} images -q ${project}-web:latest`))
-        }
-        const present = await type(`${builder} images -aq`)
-        assert.deepEqual(
-          builtIds.filter((id) => present.includes(id)),
-          builtIds.slice(2),
-        )
-        await type(`rollcall rollback --yes ${project}`)
-        assert.equal(await read(runner, 'web'), '6')
-      })
+    /** Deploys seven versions, and rolls back. @returns the versions that the builder has kept, and those that `up` has reported as removed */
+    async function releaseSevenTimes(builder: HostName, runner: HostName): Promise<{ kept: string; removed: string }> {
+      connected = builder
+      define({ web: { build: '.', ...on(runner) } }, { 'x-rollcall': { 'prune-images': true } })
+      const builtIds: string[] = []
+      let output = ''
+      for (const version of ['1', '2', '3', '4', '5', '6', '7']) {
+        setSource(version)
+        output += await type('rollcall compose up -d --build')
+        builtIds.push(await type(`${builder} images -q ${project}-web:latest`))
+      }
+      assert.doesNotMatch(output, /Warning: cannot/)
+      const versionsIn = (text: string): string => builtIds.map((id, at) => (text.includes(id) ? at + 1 : '')).join('')
+      const kept = versionsIn(await type(`${builder} images -aq`))
+      await type(`rollcall rollback --yes ${project}`)
+      assert.equal(await read(runner, 'web'), '6')
+      return { kept, removed: versionsIn(`${output.match(/Removed the old image.*/g)}`) }
+    }
+
+    it('removes the old builds from a host that does not run them', async () => {
+      assert.deepEqual(await releaseSevenTimes('host2', 'host3'), { kept: '34567', removed: '12' })
+    })
+
+    it("leaves the old builds to containerd's store, which drops an image with its name", async () => {
+      assert.deepEqual(await releaseSevenTimes('host1', 'host2'), { kept: '7', removed: '' })
+    })
+
+    it('warns of misplaced settings in plan, and in an up that changes nothing', async () => {
+      const web = { image: 'small', 'x-rollcall': { backup: '1h' }, labels: { 'rollcall.schedule.cron': '@daily' } }
+      define({ web })
+      const facts = ['services.web.x-rollcall', 'rollcall.schedule.cron'] as const
+      for (const command of ['plan', 'compose up -d']) assertMentions(await type(`rollcall ${command}`), ...facts)
+      assertMentions(await type('rollcall compose up -d'), 'up to date', ...facts)
+      define({ web: { ...web, 'x-rollcall': undefined } })
+      assert.doesNotMatch(await type('rollcall compose up -d'), /x-rollcall/)
+    })
   })
 })
