@@ -1,20 +1,17 @@
 import assert from 'node:assert/strict'
 import { existsSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { timezoneLabel } from '../../compose/deploy/src/model/jobs/job-labels.ts'
+import { settingKeys } from '../../compose/deploy/src/model/failover/project-settings.ts'
+import { serviceLabels } from '../../compose/deploy/src/model/settings/known-labels.ts'
 import { configure } from '../../registry/src/config/configure.ts'
 import { dnsTable } from '../../registry/test/conformance/dns-table.ts'
 import { httpTables, pageWith } from '../../registry/test/conformance/http-tables.ts'
 import { fakeHost } from '../../registry/test/fake-host.ts'
 import { referencePages } from '../../scripts/reference/write-pages.ts'
-import { allFiles, root, sourceFiles } from './source.ts'
+import { allFiles, root } from './source.ts'
 
 /** The page of the npm package, whose links lead from the root of the package. */
 const packagePage = 'scripts/packages/npm-readme.md'
-
-/** Labels that only Rollcall sets. */
-const internalLabel =
-  /^rollcall\.(addresses|deploy|dns|files|finished|former|generation|helper|move|network|recovery|replica|settings|sources|starter)(\.|$)/
 
 describe('documents', () => {
   for (const [name, make] of Object.entries(referencePages)) {
@@ -58,14 +55,7 @@ describe('documents', () => {
   })
 
   it('docs/reference/labels.md lists exactly the labels and x-rollcall keys of the source', () => {
-    const labels = sourceFiles().flatMap(({ text }) => text.match(/(?<=')rollcall\.[a-z.-]+(?=')/g) ?? [])
-    const settings = readFileSync(join(root, 'compose/deploy/src/model/failover/project-settings.ts'), 'utf8')
-    const keys = /^const keys = \[(.*?)\]/ms.exec(settings)?.[1]?.match(/[a-z-]+/g) ?? []
-    const expected = new Set([
-      ...labels.filter((label) => !internalLabel.test(label)),
-      timezoneLabel,
-      ...keys.map((key) => `x-rollcall.${key}`),
-    ])
+    const expected = new Set([...serviceLabels, ...settingKeys.map((key) => `x-rollcall.${key}`)])
     const listed = proseOf('docs/reference/labels.md').match(/(?<=^\| `)(x-)?rollcall\.[^`]+/gm)
     assert.deepEqual(new Set(listed), expected)
   })

@@ -1,8 +1,5 @@
 import assert from 'node:assert/strict'
-import { readFileSync } from 'node:fs'
-import { join } from 'node:path'
-import { root, sourceFiles } from '../../../../../test/architecture/source.ts'
-import { settingKeys } from '../failover/project-settings.ts'
+import { sourceFiles } from '../../../../../test/architecture/source.ts'
 import { isOwnLabel, ownLabels, serviceLabels } from './known-labels.ts'
 
 /** A tag in the catalog, and a reserved domain. */
@@ -28,17 +25,10 @@ describe('the lists of known labels', () => {
     )
   })
 
-  it('have no label that Rollcall has stopped setting', () => {
+  it('have no label that the sources have lost', () => {
     assert.deepEqual(
       ownLabels.filter((label) => !named.includes(label)),
       [],
     )
-  })
-
-  it('match the manual', () => {
-    const page = readFileSync(join(root, 'docs/reference/labels.md'), 'utf8')
-    const rows = (pattern: RegExp): string[] => [...page.matchAll(pattern)].map(([, name]) => name as string).sort()
-    assert.deepEqual(rows(/^\| `(rollcall\.[\w.-]+)` \|/gm), serviceLabels.toSorted())
-    assert.deepEqual(rows(/^\| `x-rollcall\.([\w.-]+)` \|/gm), settingKeys.toSorted())
   })
 })
