@@ -23,6 +23,9 @@ interface Intent {
   check?(): void
 }
 
+/** The sequences from this seed on have witnesses. */
+export const firstWitnessSeed = 1001
+
 const attemptsMax = 6
 const formerRelease = '0.8.0'
 const someProviders: Provider[] = ['a public /32', "a private network behind the provider's firewall", "Oracle's rules"]
@@ -48,6 +51,7 @@ class Sequence {
   readonly #data: DataModel
   /** The hosts that the user takes for the members. */
   #members: string[] = []
+  readonly #usesWitnesses: boolean
   #witness: string | undefined
   /** The hosts that have failed during the present command, and will return. */
   readonly #failed = new Set<string>()
@@ -58,13 +62,14 @@ class Sequence {
 
   constructor(seed: number) {
     this.#random = new Random(seed)
+    this.#usesWitnesses = seed >= firstWitnessSeed
     this.#bench = new HostBench(this.#pick(someProviders))
     this.#data = new DataModel(this.#bench, this.#pick<Protection>(['none', 'backups', 'failover', 'failover']))
   }
 
   async run(length: number): Promise<void> {
     const first = this.#spares.slice(0, Math.max(this.#data.hostsMin, this.#pick([1, 2, 3, 3, 3, 4])))
-    const witness = first.length === 3 && this.#random.chance(0.5) ? this.#pick(first) : undefined
+    const witness = this.#usesWitnesses && first.length > 2 ? this.#pick(first) : undefined
     if (witness) this.#note('init with a witness')
     const servers = logins(first.filter((name) => name !== witness))
     const line = `init --yes ${witness ? `--witness root@${witness} ` : ''}${servers}`
@@ -100,7 +105,8 @@ class Sequence {
     const members = this.#members
     const [spare] = this.#spares
     const holder = this.#data.host
-    const host = holder && this.#random.chance(0.5) ? holder : this.#pick(members)
+    const other = (): string => (this.#witness && this.#random.chance(0.5) ? this.#witness : this.#pick(members))
+    const host = holder && this.#random.chance(0.5) ? holder : other()
     const canLose = this.#canSpare(host)
     const isWitness = host === this.#witness
     const serverCount = this.#bench.membership.servers.length
@@ -109,6 +115,7 @@ class Sequence {
       init: () => ({ line: `init --yes ${logins(members)}`, joining: [] }),
       add: spare && (() => ({ line: `host add --yes root@${spare}`, joining: [spare] })),
       'add a witness':
+        this.#usesWitnesses &&
         !this.#witness &&
         serverCount > 1 &&
         spare &&
