@@ -199,7 +199,6 @@ export function allMembers(
       address: each.Addr,
       ...(each.Port && each.Port !== 8301 ? { gossipPort: each.Port } : {}),
       isVoter: isVoter(peers, each),
-      ...(each.Tags.witness || each.Tags.role === 'node' ? { isWitness: each.Tags.witness === '1' } : {}),
     }),
   )
   const forgotten = servers
@@ -417,6 +416,10 @@ const answers: { [Q in Question]: (args: ArgumentsOf<Q>) => Promise<AnswerTo<Q>>
   async members() {
     const raft = await optional(read<Api.RaftConfigurationShape>('/v1/operator/raft/configuration?stale'))
     return allMembers(await readMembers(), await read('/v1/status/peers'), raft?.Servers ?? [])
+  },
+  async 'outdated-for-witness'() {
+    const { Agents } = await read<Api.LevelsShape>('/v1/rollcall/levels')
+    return Agents.flatMap(({ Name, Server, KnowsWitnesses }) => (Server && !KnowsWitnesses ? Name : []))
   },
   async may({ method, path, isStrict }) {
     const { status, body } = await send<AclReasonShape>('GET', `/v1/rollcall/acl/why?request=${method}%20${path}`)

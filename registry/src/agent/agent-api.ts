@@ -493,6 +493,8 @@ export interface AgentFormat {
   build: string
   /** The highest level that the agent knows. */
   level: FormatVersion
+  /** Set for a server that knows the role of a witness. */
+  knowsWitnesses?: true
 }
 
 export interface RaftServer {

@@ -325,7 +325,7 @@ export interface LevelsShape {
   NewestLevel: number
   /** Why the cluster cannot rise to `NewestLevel`: a sentence for each agent. */
   Obstacles: string[]
-  Agents: { Name: string; Status: string; Server: boolean; Build: string; Level: number }[]
+  Agents: { Name: string; Status: string; Server: boolean; Build: string; Level: number; KnowsWitnesses?: true }[]
 }
 
 /** `GET /v1/rollcall/security`. */

@@ -41,6 +41,9 @@ export interface Questions {
   /** Releases the lock. False if the cluster has refused, such as without a leader. */
   'destroy-session'(args: { session: string }): boolean
 
+  /** The servers whose release does not know witnesses, or is unknown. */
+  'outdated-for-witness'(args: NoArguments): string[]
+
   /** Whether a member can move into the tunnel. */
   'tunnel-obstacle'(args: NoArguments): Verdict
   /** The addresses that the other hosts have in the tunnel, or will have after their move. */
@@ -95,8 +98,6 @@ export interface ClusterMember {
   /** Absent for the default port, 8301. */
   gossipPort?: number
   isVoter: boolean
-  /** Absent for a server whose release does not know witnesses, and for a server that gossip has forgotten. */
-  isWitness?: boolean
 }
 
 export interface Membership {

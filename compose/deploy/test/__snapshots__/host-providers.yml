@@ -41,7 +41,7 @@ servers from a provider form a cluster once the provider's firewall allows the p
       from host3 (172.31.3.7) to host1 (172.31.1.7): 8300/tcp, 8301/tcp, 8501/tcp, 8301/udp, 51820/udp
       from host3 (172.31.3.7) to host2 (172.31.2.7): 8300/tcp, 8301/tcp, 8301/udp, 51820/udp
     Allow these ports between the hosts in your provider's firewall, and in any firewall on the hosts.
-    A private address works only within its network. Attach the hosts to one private network, or connect them through a VPN (docs/guides/vpn.md). Otherwise, create the cluster with "scripts/join.sh --tunnel" (docs/guides/nat.md).
+    A private address works only within its network. Attach the hosts to one private network, or connect them through a VPN (docs/guides/vpn.md). Otherwise, add --tunnel (docs/guides/nat.md).
     Step 3 of 7 did not finish. Fix the cause, then run the same command again.
 servers from a provider join once they are in the members' private network:
   - |-

@@ -55,13 +55,16 @@ export class MembershipDouble {
     const answers: { [Name in Question]?: (args: ArgumentsOf<Name>) => ReturnType<Questions[Name]> | undefined } = {
       'has-leader': () => this.hasQuorum,
       members: () =>
-        [...this.members.values()].map(({ name, address, isVoter, isWitness, isAlive }) => ({
+        [...this.members.values()].map(({ name, address, isVoter, isAlive }) => ({
           name,
           status: isAlive() ? 'alive' : 'failed',
           address,
           isVoter,
-          ...(isWitness !== undefined && { isWitness }),
         })),
+      'outdated-for-witness': () =>
+        this.hasQuorum
+          ? [...this.members.values()].flatMap(({ name, isWitness }) => (isWitness === undefined ? name : []))
+          : undefined,
       may: () => token === managementToken,
       'save-deploy-token': () => this.hasQuorum,
       'await-member': ({ expectedServers }) => ({

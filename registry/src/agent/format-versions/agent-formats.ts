@@ -30,7 +30,13 @@ export function agentFormats(members: readonly Member[], { servers }: Pick<Confi
   const present = withoutStaleNames(members).filter(({ status }) => status !== 'left')
   const ids = new Set(present.map(({ tags }) => tags.id))
   return [
-    ...present.map(({ name, status, tags }) => ({ name, status, server: tags.role === 'consul', ...buildOf(tags) })),
+    ...present.map(({ name, status, tags }) => ({
+      name,
+      status,
+      server: tags.role === 'consul',
+      ...buildOf(tags),
+      ...(tags.witness !== undefined && { knowsWitnesses: true as const }),
+    })),
     ...servers
       .filter(({ id }) => !ids.has(id))
       .map(({ address }) => ({ name: address, status: 'none' as const, server: true, build: '', level: firstFormat })),

@@ -157,12 +157,13 @@ export function consulMember(member: Member) {
 
 /**
  * `bootstrap` marks a server that expects no others; `ft_fs` that it supports federation states, as 1.8 does.
- * Our own tags are at `/v1/rollcall/levels`.
+ * Our own tags are at `/v1/rollcall/levels`. Only a witness, which Consul lacks, has a further tag.
  */
-function consulTags({ rollcall, level, cluster, ...tags }: Member['tags']): Member['tags'] {
+function consulTags({ rollcall, level, cluster, witness, ...tags }: Member['tags']): Member['tags'] {
   if (tags.role !== 'consul') return tags
   const { expect, ...others } = tags
-  return { ...others, ft_fs: '1', ...(expect === '1' ? { bootstrap: '1' } : expect !== undefined && { expect }) }
+  const size = expect === '1' ? { bootstrap: '1' } : expect !== undefined && { expect }
+  return { ...others, ft_fs: '1', ...size, ...(witness === '1' && { witness }) }
 }
 
 function consulWeights({ weights }: ServiceDefinition) {

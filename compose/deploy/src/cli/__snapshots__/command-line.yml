@@ -23,7 +23,7 @@ the plugin's command line shows its help:
       protect     Prepare the standbys again, such as after a host has joined
       move        Move a service and its data to another host
       host        Add, remove, replace, reboot and upgrade hosts
-      hosts       List the hosts, and show which are drained or abandoned
+      hosts       List the hosts, and show which are drained, abandoned or witnesses
       drain       Move stateless services off a host, and place nothing new there
       undrain     Place new containers on a drained host again
       abandon     Give up a host that has failed permanently, and its data

@@ -11,7 +11,7 @@ export interface Member {
   address: string
   /** Set if `address` is inside the private network. A host behind NAT has no public address. */
   tunnel?: { publicAddress: string | undefined }
-  /** Undefined unless gossip tells. */
+  /** Undefined if gossip has forgotten the member. */
   isWitness?: boolean
 }
 
@@ -42,7 +42,7 @@ export async function readMembers(registry: Client): Promise<Member[]> {
     const members = new Map(catalog.map((member) => [member.name, member]))
     for (const { Name: name, Addr: address, Status, Tags } of gossip) {
       if (Status === left) members.delete(name)
-      else members.set(name, { name, address, ...(Tags?.witness && { isWitness: Tags.witness === '1' }) })
+      else members.set(name, { name, address, isWitness: Tags?.witness === '1' })
     }
     // An agent always lists itself, unless the token may not see it.
     if (gossip.length === 0) throw new UnexpectedAnswer(403, 'the token may not read nodes')

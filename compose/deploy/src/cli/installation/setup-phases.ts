@@ -55,15 +55,12 @@ export class Setup {
   async requireWitnessSupport(): Promise<void> {
     const { seed } = this.#plan
     if (!seed.cluster || !this.newHosts.some(({ isWitness }) => isWitness)) return
-    const members =
-      (await seed.machine.ask('members', {})) ??
-      fail(`the agent on ${seed.name} does not respond; see "docker logs ${seed.agent}" there. No host was changed`)
-    const outdated = members.filter(
-      ({ status, isWitness }) => /^(alive|failed)$/.test(status) && isWitness === undefined,
-    )
+    const outdated =
+      (await seed.machine.ask('outdated-for-witness', {})) ??
+      fail(`the agent on ${seed.name} does not respond, or the cluster has no leader. No host was changed`)
     if (outdated.length > 0)
       fail(
-        `the release on ${namesOf(outdated)} does not know witnesses; run "docker rollcall host upgrade" first, and remove any lost host. No host was changed`,
+        `the release on ${outdated.join(', ')} does not know witnesses; run "docker rollcall host upgrade" first, and remove any lost host. No host was changed`,
       )
   }
 

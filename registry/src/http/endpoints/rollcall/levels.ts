@@ -26,12 +26,13 @@ function levelShape({ level, newest, agents, obstacles }: FormatStatus): LevelsS
     Level: level,
     NewestLevel: newest,
     Obstacles: obstacles,
-    Agents: agents.map(({ name, status, server, build, level: known }) => ({
+    Agents: agents.map(({ name, status, server, build, level: known, knowsWitnesses }) => ({
       Name: name,
       Status: status === 'suspect' ? 'alive' : status,
       Server: server,
       Build: build,
       Level: known,
+      ...(knowsWitnesses && { KnowsWitnesses: knowsWitnesses }),
     })),
   }
 }
