@@ -53,7 +53,7 @@ describe('scheduled jobs under cleanups and commands on Docker hosts', () => {
     assert.doesNotMatch(await status(), /lacks the image/)
   })
 
-  for (const seed of (process.env.SEEDS ?? '1').split(',').map(Number))
+  for (const seed of (process.env.SEEDS ?? '2').split(',').map(Number))
     it(`have the runs of the model with seed ${seed}`, async () => {
       console.log(await runJobSequence(driver, seed, 4))
     })
