@@ -111,17 +111,26 @@ describe('the checks of a standby', function () {
     await assertStaysArmed('host2 host1 armed')
   })
 
-  for (const hasPlaceholders of [true, false])
-    it(`notice that an image is gone, ${hasPlaceholders ? 'with' : 'without'} its placeholders`, async () => {
-      await bench.protect()
-      const engine = bench.engineOf('host2')
-      engine.images!.find(bench.find('db')!.container.ImageID)!.RepoTags = []
-      if (!hasPlaceholders) engine.containers = engine.containers.filter(({ name }) => !name.includes('standby'))
-      matchSnapshot(await reasonOfDisarming())
-      await bench.expect('protect shop')
-      await bench.advance(60_000)
-      await bench.untilRoles('host1 host2 armed')
-    })
+  it('restore the tag that a prune has taken from an image, also right before a takeover', async () => {
+    await bench.protect()
+    const image = bench.engineOf('host2').images!.find(bench.find('db')!.container.ImageID)!
+    image.RepoTags = []
+    await assertStaysArmed('host1 host2 armed')
+    image.RepoTags = []
+    await bench.during(bench.expect('failover --yes shop'))
+    assert.equal(bench.find('db')?.host, 'host2')
+  })
+
+  it('notice that an image is gone, without its placeholders', async () => {
+    await bench.protect()
+    const engine = bench.engineOf('host2')
+    engine.images!.find(bench.find('db')!.container.ImageID)!.RepoTags = []
+    engine.containers = engine.containers.filter(({ name }) => !name.includes('standby'))
+    matchSnapshot(await reasonOfDisarming())
+    await bench.expect('protect shop')
+    await bench.advance(60_000)
+    await bench.untilRoles('host1 host2 armed')
+  })
 
   it('disarm it while another container has a published port', async () => {
     await bench.protect(site({ web: { keys: { ports } } }))

@@ -4,8 +4,6 @@ the checks of a standby disarm it if a path has lost its content, until `protect
   - 'host2 cannot prepare the service: the read-only path /etc/certificates has become empty. Put it back on host2. If it is empty on purpose, run "docker rollcall protect shop"'
 the checks of a standby notice that deployed files of a service with labels are gone, and `protect` copies them again:
   - 'host2 cannot prepare the service: the read-only path /var/lib/rollcall-projects/shop/files/config has become empty. Run "docker rollcall protect shop" to copy the files again'
-the checks of a standby notice that an image is gone, with its placeholders:
-  - 'host2 cannot prepare the service: the image of shop-db-1 is gone. Run "docker rollcall protect shop"'
 the checks of a standby notice that an image is gone, without its placeholders:
   - 'host2 cannot prepare the service: the image of shop-db-1 is gone. Run "docker rollcall protect shop"'
 the checks of a standby disarm it while another container has a published port:

@@ -3,6 +3,7 @@
  * of a running container. A stopped copy of the service would be pruned, and Compose would mistake it for the service.
  */
 import { createWithNetworks } from '../../engine/container-creation.ts'
+import { restoreTag } from '../../engine/placeholders.ts'
 import { type FailoverPlan, type PlannedContainer, placeholderNameOf } from '../../model/failover/failover-plan.ts'
 import { placeholderRequest, planLabel } from '../../model/failover/placeholder-request.ts'
 import type { FailoverContext } from '../context.ts'
@@ -11,6 +12,14 @@ import type { FailoverContext } from '../context.ts'
 export async function missingPlaceholders({ engine }: FailoverContext, plan: FailoverPlan): Promise<number[]> {
   const found = await Promise.all(plan.containers.map((_, at) => engine.containers.find(placeholderNameOf(plan, at))))
   return found.flatMap((each, at) => (each?.Config.Labels?.[planLabel] === plan.id && each.State.Running ? [] : at))
+}
+
+/** Gives the images of the placeholders the names that the plan uses. */
+export async function restoreTags({ engine }: Pick<FailoverContext, 'engine'>, plan: FailoverPlan): Promise<void> {
+  for (const [at, { request }] of plan.containers.entries()) {
+    const placeholder = await engine.containers.find(placeholderNameOf(plan, at))
+    if (placeholder?.Config.Labels?.[planLabel] === plan.id) await restoreTag(engine, request.Image, placeholder.Image)
+  }
 }
 
 /** Call after `copyPlaceholderProgram`. */

@@ -13,6 +13,7 @@ import { requestedMounts } from '../../model/requested-project.ts'
 import type { FailoverContext } from '../context.ts'
 import type { HostSurvey, SurveyRequest } from '../host-survey.ts'
 import type { CallWorker } from '../worker-process.ts'
+import { restoreTags } from './placeholder.ts'
 
 const checkInterval: Millis = 30_000
 /** A takeover waits for a check that is under way, and the worker may be waiting for a disk that this unit does not need. */
@@ -53,6 +54,7 @@ export class StandbyChecks {
 
   /** @throws Error with the cause and the remedy */
   async requireImages(): Promise<void> {
+    await restoreTags(this.#context, this.#plan)
     const checked = new Set<string>()
     for (const { name, request } of this.#plan.containers)
       for (const image of imagesOf(request)) {

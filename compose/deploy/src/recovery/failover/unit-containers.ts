@@ -11,6 +11,7 @@ import type { Facts } from '../../model/failover/ownership-machine.ts'
 import { composeIdentity, projectLabel, takeoverLabel } from '../../model/labels.ts'
 import { union } from '../../model/lists.ts'
 import type { FailoverContext } from '../context.ts'
+import { restoreTags } from './placeholder.ts'
 import type { UnitState } from './role-file.ts'
 
 /** At a shutdown, Docker stops the service and this process at about the same time. */
@@ -123,6 +124,7 @@ export class UnitContainers {
     const { engine } = this.#context
     const plan = this.#plan
     const ids: string[] = []
+    await restoreTags(this.#context, plan)
     await removePlaceholders(this.#context, plan)
     try {
       for (const { name, request, injectedFiles } of structuredClone(plan.containers)) {

@@ -6,6 +6,7 @@ import fs from 'node:fs'
 import { isNeverData } from 'registry/data-paths'
 import * as z from 'zod/mini'
 import { createWithNetworks } from '../../engine/container-creation.ts'
+import { restoreTag } from '../../engine/placeholders.ts'
 import { MountTable } from '../../helper/files/mount-table.ts'
 import { placeholderRequest, planLabel } from '../../model/failover/placeholder-request.ts'
 import { imagesOf } from '../../model/failover/start-requirements.ts'
@@ -58,18 +59,13 @@ export class RunRequirements {
     if (placeholder?.Config.Labels?.[planLabel] === this.#plan.id) await containers.discard(placeholder.Id)
   }
 
-  /** `docker image prune --all` removes all but one tag of an image that is in use. */
   async restoreTags(): Promise<void> {
     const { engine } = this.#context
     const placeholder = await engine.containers.find(jobPlaceholderOf(this.#plan))
     const schema = z.record(z.string(), z.string())
     const imageIds = jsonLabel<Record<string, string>>(placeholder?.Config.Labels ?? null, imageIdsLabel, schema) ?? {}
-    for (const [name, id] of Object.entries(imageIds)) {
-      if (!imagesOf(this.#plan.request).includes(name) || (await engine.find(`/images/${name}/json`))) continue
-      const [repo = '', tag = ''] = name.split(/:(?=[^:]*$)/)
-      if (await engine.find(`/images/${id}/json`))
-        await engine.call('POST', `/images/${id}/tag?${new URLSearchParams({ repo, tag })}`)
-    }
+    for (const [name, id] of Object.entries(imageIds))
+      if (imagesOf(this.#plan.request).includes(name)) await restoreTag(engine, name, id)
   }
 
   /** The volumes and paths for which Docker would create an empty replacement. */
