@@ -7,6 +7,7 @@ import { disposableTests } from '../failover/disposable.ts'
 import { neighbourTests } from '../failover/neighbours.ts'
 import { shareTests } from '../failover/shares.ts'
 import { unitTests } from '../failover/unit.ts'
+import { wholeHostTests } from '../failover/whole-host.ts'
 
 describe('failover', () => {
   const cluster = new DeployCluster('failover-data')
@@ -19,4 +20,5 @@ describe('failover', () => {
   group('of disposable data', disposableTests)
   group('beside other projects', neighbourTests)
   group('with a share', shareTests)
+  group('of all projects of a host', wholeHostTests, shortTimeout)
 })
