@@ -21,6 +21,7 @@ const statusSources = [
   /^registry\/src\/api\/(overview|plugin\/public-databases)/,
   /^registry\/src\/agent\/members\/sync-problems\.ts$/,
   /^compose\/deploy\/src\/cli\/(commands\/status|warnings\/(status-warnings|laptop-steps))\.ts$/,
+  /^compose\/deploy\/src\/cli\/balance\/balance-report\.ts$/,
   /^compose\/deploy\/src\/operations\/projects\/(former|uncovered)-data\.ts$/,
 ]
 
