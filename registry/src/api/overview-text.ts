@@ -8,6 +8,7 @@ import {
   type Answer,
   backupsAnswer,
   type HostLossShape,
+  hasManyProjects,
   lossAnswer,
   type OverviewShape,
   otherProjectCaveats,
@@ -18,6 +19,7 @@ import {
   survivalAdvice,
   survivalAnswer,
   survivalCaveats,
+  withoutTakeovers,
   worstFirst,
 } from './overview.ts'
 import type { ClusterStatusShape } from './shapes.ts'
@@ -32,8 +34,6 @@ interface OverviewOptions {
 const indent = ' '.repeat(11)
 const widths = { answer: 100 - indent.length, row: 78 - indent.length }
 const rowsMax = 5
-/** With more projects, the answers list only the rows that need attention. */
-const listedProjectsMax = 3
 
 /** Empty for a cluster without projects, and for the status of an older agent. Control characters are escaped. */
 export function overviewLines(
@@ -56,7 +56,7 @@ export function overviewLines(
       ),
     ]
   }
-  const rows = (overview.Projects?.length ?? 0) > listedProjectsMax ? urgentRows(overview) : allRows(overview, Time)
+  const rows = hasManyProjects(overview) ? urgentRows(overview) : allRows(overview, Time)
   const backups = backupsAnswer(overview)
   const caveats = [
     ...survivalCaveats(overview),
@@ -91,13 +91,9 @@ function allRows(overview: OverviewShape, now: string): Rows {
 function urgentRows({ Sites, HostLosses, Backups, Takeovers = [] }: OverviewShape): Rows {
   if (Takeovers.length > 0 || HostLosses.some(({ Unreachable }) => Unreachable))
     return { sites: [], losses: [], backups: [] }
-  const outages = HostLosses.map((loss) => ({
-    ...loss,
-    Effects: loss.Effects.filter(({ Outcome }) => Outcome !== 'fails-over'),
-  }))
   return {
     sites: groupedRows(Sites, ({ Name }) => Name),
-    losses: lossRows(outages),
+    losses: lossRows(HostLosses.map(withoutTakeovers)),
     backups: groupedRows(Backups, ({ Service }) => Service),
   }
 }

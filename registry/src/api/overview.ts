@@ -235,6 +235,16 @@ export function survivalCaveats({ Uncertainty, OtherServices }: OverviewShape): 
     : []
 }
 
+const listedProjectsMax = 3
+
+/** The answers then leave to the table of projects what needs no attention. */
+export const hasManyProjects = ({ Projects = [] }: OverviewShape): boolean => Projects.length > listedProjectsMax
+
+export const withoutTakeovers = (loss: HostLossShape): HostLossShape => ({
+  ...loss,
+  Effects: loss.Effects.filter(({ Outcome }) => Outcome !== 'fails-over'),
+})
+
 /** During a takeover, the effects of a further loss would only distract. */
 export const shownLosses = ({ HostLosses, Takeovers = [] }: OverviewShape): HostLossShape[] =>
   Takeovers.length > 0 ? HostLosses.filter((loss) => lossAnswer(loss).Status === 'critical') : HostLosses

@@ -41,6 +41,9 @@ describe('the line of a project', () => {
     const { sites } = await TenProjects.create()
     for (const project of ['notes', 'photos']) sites.run('host1', project, 'db', mounted(project))
     matchSnapshot(overviewLines(sites.status()))
+    const page = await sites.read('')
+    assertMentions(page, 'notes-db and photos-db will be down')
+    assert.doesNotMatch(page, /will restart/)
   })
 })
 

@@ -2,12 +2,14 @@
 import {
   type Answer,
   backupsAnswer,
+  hasManyProjects,
   lossAnswer,
   type OverviewShape,
   shownLosses,
   sitesAnswer,
   survivalAnswer,
   survivalCaveats,
+  withoutTakeovers,
   worstFirst,
 } from '../../../api/overview.ts'
 import { hostLink, projectAddress } from '../../../diagnosis/links.ts'
@@ -36,7 +38,11 @@ export function answers(overview: OverviewShape): Html {
     name: siteLink(site.URL),
     notes: [capitalized(site.Text)],
   }))
-  const results = shownLosses(overview).map((loss) => ({ ...loss, ...lossAnswer(loss) }))
+  const results = shownLosses(overview).map((loss) => ({
+    ...loss,
+    ...lossAnswer(loss),
+    Reasons: lossAnswer(hasManyProjects(overview) ? withoutTakeovers(loss) : loss).Reasons,
+  }))
   const reachable = results.filter(({ Unreachable }) => !Unreachable)
   const shared = reachable[1]?.Reasons.filter((each) => reachable.every(({ Reasons }) => Reasons.includes(each))) ?? []
   const sharedNote = shared.length === 0 ? [] : [`In each case, ${shared.join('; ')}`]
