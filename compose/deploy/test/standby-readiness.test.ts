@@ -121,11 +121,19 @@ describe('the checks of a standby', function () {
     assert.equal(bench.find('db')?.host, 'host2')
   })
 
+  it('restore the tag that a prune has taken from the image of the former owner', async () => {
+    await bench.protect()
+    bench.engineOf('host1').images!.find(bench.find('db')!.container.ImageID)!.RepoTags = ['db:1']
+    await bench.during(bench.expect('failover --yes shop'))
+    await bench.advance(60_000)
+    await bench.untilRoles('host2 host1 armed')
+  })
+
   it('notice that an image is gone, without its placeholders', async () => {
     await bench.protect()
     const engine = bench.engineOf('host2')
-    engine.images!.find(bench.find('db')!.container.ImageID)!.RepoTags = []
     engine.containers = engine.containers.filter(({ name }) => !name.includes('standby'))
+    engine.images!.prune()
     matchSnapshot(await reasonOfDisarming())
     await bench.expect('protect shop')
     await bench.advance(60_000)

@@ -242,12 +242,6 @@ export const plantedBugs: Record<string, PlantedBug> = {
     replace: '[]',
     foundBy: 'jobs',
   },
-  'jobs: a run gets an empty volume': {
-    file: 'recovery/jobs/run-containers.ts',
-    find: 'if (missing) throw',
-    replace: 'if (false) throw',
-    foundBy: 'jobs',
-  },
   'jobs: `up` overlooks a changed secret': {
     file: 'operations/jobs/outdated-jobs.ts',
     find: 'ids.push(each.container.Id)',

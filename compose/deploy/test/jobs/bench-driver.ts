@@ -53,6 +53,8 @@ class BenchDriver implements JobDriver {
   }
 
   async prune(kind: PruneKind): Promise<void> {
+    // A unit's standby starts its placeholders a moment after a deployment.
+    await this.#bench.pass(1.25)
     this.#bench.dockerPrune(kind)
   }
 

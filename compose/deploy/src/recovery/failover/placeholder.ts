@@ -2,11 +2,16 @@
  * The container that stands in for a container of a unit on the unit's other hosts. It only sleeps, but no prune removes the image, the networks or the addresses
  * of a running container. A stopped copy of the service would be pruned, and Compose would mistake it for the service.
  */
+import * as z from 'zod/mini'
 import { createWithNetworks } from '../../engine/container-creation.ts'
 import { restoreTag } from '../../engine/placeholders.ts'
 import { type FailoverPlan, type PlannedContainer, placeholderNameOf } from '../../model/failover/failover-plan.ts'
 import { placeholderRequest, planLabel } from '../../model/failover/placeholder-request.ts'
+import { jsonLabel } from '../../model/stored-json.ts'
 import type { FailoverContext } from '../context.ts'
+
+/** The digests of each image of a container. */
+const notesSchema = z.array(z.object({ target: z.string(), version: z.array(z.string()) }))
 
 /** @returns the positions in the plan of the containers that lack a running placeholder */
 export async function missingPlaceholders({ engine }: FailoverContext, plan: FailoverPlan): Promise<number[]> {
@@ -14,11 +19,15 @@ export async function missingPlaceholders({ engine }: FailoverContext, plan: Fai
   return found.flatMap((each, at) => (each?.Config.Labels?.[planLabel] === plan.id && each.State.Running ? [] : at))
 }
 
-/** Gives the images of the placeholders the names that the plan uses. */
+/** Gives the images the names that the plan uses. A former owner has had no placeholders, but its containers have kept the images. */
 export async function restoreTags({ engine }: Pick<FailoverContext, 'engine'>, plan: FailoverPlan): Promise<void> {
   for (const [at, { request }] of plan.containers.entries()) {
+    if (await engine.find(`/images/${request.Image}/json`)) continue
     const placeholder = await engine.containers.find(placeholderNameOf(plan, at))
-    if (placeholder?.Config.Labels?.[planLabel] === plan.id) await restoreTag(engine, request.Image, placeholder.Image)
+    const notes = jsonLabel<z.infer<typeof notesSchema>>(request.Labels, 'rollcall.deploy.images', notesSchema)
+    const digests = notes?.find(({ target }) => target === '')?.version ?? []
+    for (const id of placeholder?.Config.Labels?.[planLabel] === plan.id ? [placeholder.Image] : digests)
+      await restoreTag(engine, request.Image, id)
   }
 }
 
