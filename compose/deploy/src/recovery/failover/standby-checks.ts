@@ -54,12 +54,15 @@ export class StandbyChecks {
 
   /** @throws Error with the cause and the remedy */
   async requireImages(): Promise<void> {
-    await restoreTags(this.#context, this.#plan)
+    const exists = async (image: string): Promise<boolean> =>
+      (await this.#context.engine.find(`/images/${image}/json`)) !== undefined
     const checked = new Set<string>()
     for (const { name, request } of this.#plan.containers)
       for (const image of imagesOf(request)) {
-        if (!checked.has(image) && (await this.#context.engine.find(`/images/${image}/json`)) === undefined)
-          throw new Error(`the image of ${name} is gone. Run ${this.#protectCommand}`)
+        if (!checked.has(image) && !(await exists(image))) {
+          await restoreTags(this.#context, this.#plan)
+          if (!(await exists(image))) throw new Error(`the image of ${name} is gone. Run ${this.#protectCommand}`)
+        }
         checked.add(image)
       }
   }
