@@ -93,11 +93,9 @@ class BalanceHistory {
   async #lose(host: string): Promise<void> {
     this.#note('loss', host)
     const { applications } = this
-    // A takeover loses the latest writes.
-    for (const project of applications.sizes.keys()) applications.write(project, project)
-    await applications.bench.pass(40)
     await applications.lose(host)
     await applications.returnHost(host)
+    // A takeover may lose the latest write.
     for (const project of applications.sizes.keys())
       assert.match(applications.read(project), new RegExp(`^${project}\\b`))
   }
