@@ -115,7 +115,8 @@ class BalanceHistory {
     const { applications } = this
     const before = await applications.roles()
     applications.starts.length = 0
-    await this.#losingNoWrite(() => applications.bench.expectHosts(`host reboot --yes ${operand}`))
+    // The bench waits for a tenth of the timeout, and a backup that meets the reboot is repeated after a minute.
+    await this.#losingNoWrite(() => applications.bench.expectHosts(`host reboot --yes --timeout 6000 ${operand}`))
     assert.deepEqual(await applications.roles(), before)
     for (const project of applications.sizes.keys())
       assert.ok(
