@@ -219,7 +219,9 @@ class JobSequence {
     const caller = this.#pick(['file', 'name'] as const)
     if (deployedJobs.length > 0 && this.#random.chance(0.6)) {
       const name = this.#pick(deployedJobs)
-      return { caller, words: ` ${name}`, jobs: [name] }
+      // A rollback can bring back a job that the file lacks.
+      const isDeclared = name !== 'report' || this.#model.declaresReport
+      return { caller: isDeclared ? caller : 'name', words: ` ${name}`, jobs: [name] }
     }
     return { caller, words: '', jobs: deployedJobs.filter((name) => caller === 'name' || defaultJobs.includes(name)) }
   }
