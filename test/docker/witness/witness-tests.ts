@@ -53,6 +53,15 @@ export function witnessTests(cluster: LaptopCluster, scene: WitnessScene) {
       return true
     })
 
+  /** The median of 41 writes to the registry, in milliseconds. */
+  function writeDuration(host: HostName): number {
+    const put = `curl -fsS --noproxy '*' -w ' %{time_total}\\n' -X PUT -d x -H 'X-Consul-Token: ${cluster.network.managementToken}'`
+    const output = hosts.type(host, `${put} 'http://127.0.0.1:8400/v1/kv/speed/${Date.now()}-[1-41]'`)
+    const times = (output.match(/\d+\.\d+/g) ?? []).map(Number).sort((one, other) => one - other)
+    assert.equal(times.length, 41, output)
+    return Math.round(times[20]! * 1000)
+  }
+
   function assertWitnessIsEmpty(): void {
     const containers = hosts.type(witness, "docker ps -a --format '{{.Names}}'").split('\n')
     assert.deepEqual(
@@ -60,7 +69,10 @@ export function witnessTests(cluster: LaptopCluster, scene: WitnessScene) {
       [],
     )
     assert.equal(hosts.type(witness, 'find /var/lib/rollcall-projects -type f 2>/dev/null; true'), '')
-    assert.doesNotMatch(hosts.type(witness, 'docker volume ls -q; docker network ls; docker image ls'), /book_|revision/)
+    assert.doesNotMatch(
+      hosts.type(witness, 'docker volume ls -q; docker network ls; docker image ls'),
+      /book_|revision/,
+    )
   }
 
   skipAfterFailure()
@@ -101,15 +113,12 @@ export function witnessTests(cluster: LaptopCluster, scene: WitnessScene) {
     memory.apply(256)
     await until('all hosts run', () => registry('members').match(/ alive /g)?.length === 3)
     await untilProtected()
-    const put = `curl -fsS --noproxy '*' -o /dev/null -w '%{time_total}\\n' -X PUT -d x -H 'X-Consul-Token: ${cluster.network.managementToken}'`
-    for (const host of servers) {
-      const times = hosts.type(host, `for n in $(seq 21); do ${put} http://127.0.0.1:8400/v1/kv/speed/$RANDOM; done`)
-      const median = times
-        .split('\n')
-        .map(Number)
-        .sort((one, other) => one - other)[10]!
-      console.log(`      A write on ${host} takes ${Math.round(median * 1000)} ms`)
-    }
+    const leading = await untilServerLeads()
+    const far = writeDuration(leading)
+    delayCable(hosts, witness, 0)
+    const near = writeDuration(leading)
+    delayCable(hosts, witness, roundTrip)
+    console.log(`      A write takes ${far} ms, and ${near} ms without the delay to the witness`)
   })
 
   for (const which of ['the owner', 'its successor'])
