@@ -25,7 +25,7 @@ export class MemoryLimit {
     this.#type(`echo 1 | tee {${this.#cgroup('memory')},${this.#cgroup('cpu')}}/engine/cgroup.procs`)
     this.#hosts.hosts('restart', this.#host)
     this.#type(
-      `find "$(docker info --format '{{.DockerRootDir}}')" -type f -size +200k -exec dd if={} iflag=nocache count=0 status=none ';'`,
+      `find "$(docker info --format '{{.DockerRootDir}}')" -ignore_readdir_race -type f -size +200k -exec dd if={} iflag=nocache count=0 status=none ';'`,
     )
   }
 
