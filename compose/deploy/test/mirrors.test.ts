@@ -220,7 +220,7 @@ describe('the mirror of a unit', function () {
     assert.ok(renames > 1)
     await bench.startProcess('host2')
     await bench.pass(25)
-    assert.equal(bench.runningOn('host2'), 'db web worker')
+    assert.equal(bench.runningOn('host2'), 'db front web worker')
     assert.equal(bench.stored, 'later later')
   })
 
