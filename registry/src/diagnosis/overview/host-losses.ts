@@ -105,7 +105,7 @@ function quorumEffects(api: ClusterApi, state: ClusterState, { node, role }: Hos
   const { Answering, Needed, Voters } = serversWithout(api, api.members('lan'), state, [node.name])
   if (Answering >= Needed) return []
   const Text = 'will have no quorum for failover and deployments'
-  const advice = Voters < 3 && { Advice: 'Use three voting servers to keep a quorum.' }
+  const advice = Voters < 3 && { Advice: 'Use three voting servers to keep a quorum. The third can be a tiny witness.' }
   return [{ Kind: 'cluster', Subject: 'the cluster', Projects: [], Outcome: 'stops', Text, ...advice }]
 }
 

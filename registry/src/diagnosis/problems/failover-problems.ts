@@ -114,10 +114,12 @@ function standbyProblems(
   const failure = roundFailure(ownership)
   // The owner also writes the key when the state of the mirror changes, which must not restart the delay.
   const since = Math.min(changedAt, failure?.since ?? Infinity)
+  const id = `standby-${faultId(service)}`
+  if (reason === fewHostsReason && !isSuspended && silent.includes(owner) && !silent.includes(standby))
+    return [{ ...waitingTakeover(service, ownership), id, since }]
   const isStuck = reason !== '' && (isStarting || isArmed)
   if (!isStuck && (isArmed || isStarting || reason === stoppedReason || now - since < delay)) return []
   const { qualifiedName, project } = service
-  const id = `standby-${faultId(service)}`
   const detail = `${shownText(reason || 'A deployment is running, or was interrupted')}.`
   if (isStuck) {
     const command = isArmed
@@ -150,6 +152,22 @@ function standbyProblems(
       detail: `${detail}${rounds} If ${owner} fails, no other host starts ${service.name ? 'the service' : 'the services with data'}.`,
     },
   ]
+}
+
+/** The owner has no fence while its standby is disarmed, so only the user can tell that a takeover is safe. */
+function waitingTakeover(service: ProjectService, { owner }: Ownership): Omit<Problem, 'id'> {
+  const command = `docker rollcall failover --from ${shellWord(owner)}`
+  const advice = phrase`The standbys were disarmed after an earlier loss. If ${owner} is switched off, take over with ${code(command)}.`
+  const text = { one: 'does not fail over by itself', many: 'do not fail over by themselves' }
+  return {
+    ...about(service, command),
+    tone: 'bad',
+    lostHost: owner,
+    sharedTitle: { subject: service.qualifiedName, ...text },
+    title: `${service.qualifiedName} ${text.one}`,
+    brief: advice,
+    detail: advice,
+  }
 }
 
 function replacedData(service: ProjectService, { owner }: Ownership, problem: MirrorProblem): Problem {

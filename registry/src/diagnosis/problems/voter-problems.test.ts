@@ -8,9 +8,10 @@ import { dataUnit, fewHostsReason } from '../../api/ownership.ts'
 import { clusterStateSteps } from '../cluster-state.ts'
 import { reportedProblems } from './reported-problems.ts'
 
-/** host3 owns the data of blog, and host2 is lost. */
-async function blog(lostRole: 'witness' | 'standby', furtherTargets: string[] = []) {
-  const standby = lostRole === 'standby' ? 'host2' : 'host1'
+/** host3 owns the data of blog, and one host is lost. */
+async function blog(lostRole: 'witness' | 'standby' | 'owner', furtherTargets: string[] = []) {
+  const lost = lostRole === 'owner' ? 'host3' : 'host2'
+  const standby = lostRole === 'witness' ? 'host1' : 'host2'
   const witness = lostRole === 'witness' ? 'host2' : 'host1'
   const reason = lostRole === 'standby' ? 'host2 does not respond' : fewHostsReason
   const targets = [standby, ...furtherTargets]
@@ -19,7 +20,7 @@ async function blog(lostRole: 'witness' | 'standby', furtherTargets: string[] = 
   sites.backUp('host3', ...targets.map((target) => ({ service: 'db', target, interval: minute, at: now - minute })))
   for (const unit of ['db', 'worker']) await sites.own(unit, { owner: '', standby: '' })
   await sites.own(dataUnit, { members: ['db'], standby, isArmed: false, reason, changedAt: now - minute })
-  sites.fail('host2')
+  sites.fail(lost)
   const members = sites.api
     .members('lan')
     .map((member) => ({ ...member, tags: { ...member.tags, witness: member.name === witness ? '1' : '0' } }))
@@ -29,7 +30,7 @@ async function blog(lostRole: 'witness' | 'standby', furtherTargets: string[] = 
     .filter(({ id }) => /^(disarmed|standby-)/.test(id))
     .map((each) => `${each.title}. ${each.detail}`)
   const status = sites.status()
-  return { status, alerts, lostHost: status.Problems.find(({ Title }) => Title.includes('host2 is unreachable')) }
+  return { status, alerts, lostHost: status.Problems.find(({ Title }) => Title.includes(`${lost} is unreachable`)) }
 }
 
 describe('a cluster that can spare no voter', () => {
@@ -42,6 +43,12 @@ describe('a cluster that can spare no voter', () => {
       ['host2'],
     )
     assertMentions(lostHost!.Detail, 'Nothing fails over until host2 is back', 'Mirrors and backups continue')
+  })
+
+  it('names the takeover by command if the owner is lost after its standby was disarmed', async () => {
+    const { lostHost } = await blog('owner')
+    assertMentions(lostHost!.Detail, 'If host3 is switched off', 'docker rollcall failover --from host3')
+    assert.doesNotMatch(lostHost!.Detail, /keep running|has no standby/)
   })
 
   it('recommends a further target while one of two servers is lost, and no other standby', async () => {

@@ -49,7 +49,7 @@ function protectionText(waiting: readonly ProjectService[], state: ClusterState)
   const server = soleServer(state)
   if (server === undefined)
     return 'Mirrors and backups continue, and the loss of a further host stops only the services on that host.'
-  const running = `The services keep running on ${server}, also without the witness.`
+  const running = `The services on ${server} keep running, also without the witness.`
   const uploads = waiting.flatMap(({ backups }) => backups.filter(({ kind }) => kind === 'upload'))
   if (uploads.length === 0) return running
   // The name of a host has no colon.

@@ -5,6 +5,7 @@
 import { print } from 'registrator/print'
 import { oneLine } from 'registry/one-line'
 import { dataUnit } from 'registry/ownership'
+import { hostsAndWitnesses } from '../../engine/cluster.ts'
 import { messageOf, PluginError, Refusal } from '../../model/errors.ts'
 import { listOf } from '../../model/placement/wording.ts'
 import { beginDeployment } from '../../operations/projects/deployment.ts'
@@ -63,9 +64,14 @@ export async function failOverHost(resources: Resources, host: string, isConfirm
 }
 
 /** The names of the units by project. The data comes first, because other units may wait for it. */
-async function unitsOwnedBy({ records, registry, hosts }: Resources, host: string): Promise<Map<string, string[]>> {
+async function unitsOwnedBy(resources: Resources, host: string): Promise<Map<string, string[]>> {
+  const { records, registry } = resources
   const owned = new Map<string, string[]>()
-  const known = new Set(hosts.all.map(({ name }) => name))
+  const known = new Set(
+    hostsAndWitnesses(resources)
+      .flatMap(({ all }) => all)
+      .map(({ name }) => name),
+  )
   for (const [project, { failovers = {} }] of await records.projects()) {
     const units = Object.keys(failovers).sort((one, other) => Number(other === dataUnit) - Number(one === dataUnit))
     for (const unit of units) {

@@ -223,7 +223,7 @@ export function failoverWarnings(state: ProjectState, model: ProjectModel, choic
     warnings.push(`"up" recreates ${listOf(recreated)} once, because failover through ${settingsKey} begins or ends.`)
   if (choices.some(({ awaitsHosts }) => awaitsHosts))
     warnings.push(
-      `project ${state.name} cannot survive the loss of a host yet, because a takeover needs ${votersMin} voting servers. Add hosts, and then run "docker rollcall protect".`,
+      `project ${state.name} cannot survive the loss of a host yet, because a takeover needs ${votersMin} voting servers. Add hosts, and then run "docker rollcall protect". For two servers, "docker rollcall host add --witness USER@HOST" is enough.`,
     )
   return [...warnings, ...choices.flatMap(lossWarnings)]
 }

@@ -14,7 +14,8 @@ the answers of the overview account for two voters:
     - "             failover and deployments."
     - "           Without host2, blog-worker will be down (the standby host1 cannot"
     - "             take over)."
-    - "           Use three voting servers to keep a quorum."
+    - "           Use three voting servers to keep a quorum. The third can be a"
+    - "             tiny witness."
 the answers of the overview account for a single proxy:
   - - "           https://blog.example.com: up, checked through 1 proxy"
     - "           https://wiki.example.com: up, checked through 1 proxy"

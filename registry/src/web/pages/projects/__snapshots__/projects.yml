@@ -176,7 +176,7 @@ projects on other pages lead the overview, which shows each container once and l
     - web ✓ healthy ✓ healthy
     - ✓ running ▲ single point of failure ○ standby ↓ backup ! not ready ✕ failed ? unknown
     - "To survive the loss of any host:"
-    - Use three voting servers to keep a quorum.
+    - Use three voting servers to keep a quorum. The third can be a tiny witness.
     - 'Add "x-rollcall: {failover: true}" to the Compose file.'
 projects on other pages are on the page of a host, which is not called healthy while a container is down:
   - - Hosts / host3
