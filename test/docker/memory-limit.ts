@@ -24,8 +24,10 @@ export class MemoryLimit {
     // Memory counts where it was used first. So the host's init starts the engine anew, and the files of images leave the page cache.
     this.#type(`echo 1 | tee {${this.#cgroup('memory')},${this.#cgroup('cpu')}}/engine/cgroup.procs`)
     this.#hosts.hosts('restart', this.#host)
-    this.#type(
-      `find "$(docker info --format '{{.DockerRootDir}}')" -ignore_readdir_race -type f -size +200k -exec dd if={} iflag=nocache count=0 status=none ';'`,
+    // Containers come and go after the restart, so some files vanish during the search.
+    this.#hosts.try(
+      this.#host,
+      `find "$(docker info --format '{{.DockerRootDir}}')" -xdev -type f -size +200k -exec dd if={} iflag=nocache count=0 status=none ';'`,
     )
   }
 
