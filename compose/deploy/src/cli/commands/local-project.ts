@@ -27,7 +27,7 @@ export interface LocalProject extends ProjectModel {
 
 /** In the order of Compose's preference. */
 export const composeFileNames = ['compose.yaml', 'compose.yml', 'docker-compose.yml', 'docker-compose.yaml']
-/** Without `-f` and COMPOSE_FILE, Compose reads the first of these files that exists beside the Compose file. */
+/** Unless `-f` or COMPOSE_FILE is set, Compose also reads the first of these files that it finds beside the Compose file. */
 export const overrideFileNames = [
   'compose.override.yml',
   'compose.override.yaml',

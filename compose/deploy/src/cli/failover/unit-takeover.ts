@@ -171,7 +171,7 @@ async function swapHosts(
   before: Ownership,
   running: ContainerOnHost | undefined,
 ): Promise<void> {
-  // The fence of an owner without an armed standby never closes by itself.
+  // Without an armed standby, the owner's fence does not expire, so the container must stop first.
   const stopped = sets.length > 0 || !before.isArmed ? running : undefined
   const interruption = deferInterruption('failover', log)
   try {

@@ -154,7 +154,7 @@ function turnTitle({ name, machine }: Server, units: readonly OwnedUnit[]): stri
 const returnAdvice = (commands: readonly string[]): string[] =>
   commands.length > 0 ? [`To return the projects afterwards, run ${listOf(commands.map((each) => `"${each}"`))}.`] : []
 
-/** Without the placeholders of standbys, which the recovery process creates anew. */
+/** Leaves out the placeholders of standbys, because the recovery process recreates them. */
 async function runningContainers({ machine }: Server): Promise<string[]> {
   return (await machine.containerStates())
     .filter(({ name, state }) => state !== 'stopped' && !name.startsWith(placeholderPrefix))
