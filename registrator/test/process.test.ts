@@ -211,6 +211,29 @@ describe('the registrator as a process', () => {
     rmSync(folder, { recursive: true })
   })
 
+  it('in the private network, also notices its first token while no request fails', async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'rollcall-token-'))
+    let requests = ''
+    // Like an agent during a blocking query.
+    const waiting = createServer((socket) => {
+      socket.on('error', () => {}).on('data', (data) => (requests += data))
+    })
+    await new Promise<void>((resolve) => waiting.listen(0, '127.0.0.1', resolve))
+    const place = `consul://127.0.0.1:${(waiting.address() as { port: number }).port}`
+    const network = start(['network', `-token-file=${folder}/token`, place], { DOCKER_HOST: daemon.host })
+    try {
+      await until('the first round waits', () => requests.includes('GET /v1/catalog/service/'))
+      writeFileSync(join(folder, 'token'), 'secret\n')
+      assert.equal(await network.ended, 1)
+      assertMentions(network.output, `${folder}/token`)
+      assert.doesNotMatch(network.output, /cannot update the private network/)
+    } finally {
+      network.child.kill('SIGKILL')
+      waiting.close()
+      rmSync(folder, { recursive: true })
+    }
+  })
+
   it('says what it was not told, or told wrongly, with the statuses of the original', async () => {
     const table: [string[], number, RegExp][] = [
       [[], 2, /consul:\/\/.*\n\nUsage: /],

@@ -33,6 +33,7 @@ import { prepare } from './tunnel/preparation.ts'
 
 const retryMin: Millis = 500
 const retryMax: Millis = 1_000
+const tokenPollInterval: Millis = 1_000
 /** How long wireguard-go carries the last requests of containers that stop together with Docker. */
 const shutdownDelay: Millis = 3_000
 const openClusterText =
@@ -89,6 +90,9 @@ export async function runNetwork(options: NetworkOptions, client: Client, log: L
   const network: PrivateNetwork = new PrivateNetwork({ ...context, containers, outages }, health)
   const stopped = new AbortController()
   for (const signal of ['SIGTERM', 'SIGINT'] as const) process.on(signal, () => stopped.abort())
+  // No request has to fail: a cluster that was secured while it ran still accepts requests without a token.
+  const hasNewToken = () => !hadToken && hasToken(options)
+  if (!hadToken) setInterval(() => hasNewToken() && stopped.abort(), tokenPollInterval).unref()
   stopped.signal.addEventListener('abort', () => context.paths?.stop())
   const pauseUnlessStopped = (time: Millis) => pause(time, undefined, { signal: stopped.signal }).catch(() => {})
   const monitor = new InterfaceMonitor()
@@ -132,18 +136,13 @@ export async function runNetwork(options: NetworkOptions, client: Client, log: L
         .catch((reason) =>
           log('error', `cannot maintain the private network without the agent: ${(reason as Error).message}`),
         )
-      if (!hadToken && hasToken(options)) {
-        stopped.abort()
-        await stop(containers, tools)
-        throw new Error(
-          `a token has appeared in ${options.tokenFile}; exiting so that the container restarts and uses it`,
-        )
-      }
       await pauseUnlessStopped(Math.min(retryMin * 2 ** failures++, retryMax))
     }
   }
   if (tools.hasUserspaceTunnel && !(await context.docker.isServing())) await pause(shutdownDelay)
   await stop(containers, tools)
+  if (hasNewToken())
+    throw new Error(`a token has appeared in ${options.tokenFile}; exiting so that the container restarts and uses it`)
   return []
 }
 
