@@ -23,7 +23,7 @@ export function backupAges(state: ClusterState, isRestricted: boolean, now: Mill
       if (!mayHaveData || (service.isJob && backupNotices(service).length === 0)) return []
       const at = newestBackupTime(oldest ?? [])
       const missing = services.some(hasUploads) ? ` of ${plainText(listed(uncovered))}` : ''
-      const advice = lacksReport(service) ? '' : '; if none is set up, add the label "rollcall.backup: 1h"'
+      const advice = lacksReport(service) ? '' : '; if none is set up, add "backup: 1h" to x-rollcall'
       const answers = parts.map((reports) =>
         reports.length > 0
           ? healthOf(service, reports, state, now)

@@ -138,8 +138,8 @@ the answers of the overview account for replicas with separate data:
     - "           Without host1 or host2, wiki-db may be down (the other replicas"
     - "             have separate data)."
     - Backups    1 service has no backup
-    - "           wiki-db: no backup is reported; if none is set up, add the label"
-    - '             "rollcall.backup: 1h"'
+    - '           wiki-db: no backup is reported; if none is set up, add "backup:'
+    - '             1h" to x-rollcall'
 the answers of the overview account for an unarmed standby:
   - - Host loss  Would not survive the loss of host3
     - "           Without host3, blog-db will be down (the standby host2 is not"

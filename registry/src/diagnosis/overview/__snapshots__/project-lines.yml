@@ -6,4 +6,4 @@ the line of a project leaves only the rows that need attention to the answers of
     - '           Add "x-rollcall: {failover: true}" to the Compose file.'
     - Backups    2 services have no backup
     - "           notes-db and photos-db: no backup is reported; if none is set up,"
-    - '             add the label "rollcall.backup: 1h"'
+    - '             add "backup: 1h" to x-rollcall'

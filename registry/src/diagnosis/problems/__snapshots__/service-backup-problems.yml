@@ -1,6 +1,6 @@
 the backups of services are no problem while they succeed, and neither is data without a backup:
   - - Backups
-    - "cache: no backup. To make one every hour, add the label rollcall.backup: 1h."
+    - "cache: no backup. To make one every hour, add backup: 1h to x-rollcall."
     - "db: at 2026-12-30 22:51:00 UTC"
     - at 2026-12-30 22:51:00 UTC on host3, not verified yet
     - "worker: at 2026-12-30 22:51:00 UTC"
@@ -27,7 +27,7 @@ the backups of services cover each volume and path separately, also through an o
     Service: my_shop-worker
     At: ""
     Status: warning
-    Text: 'no backup of the path /srv/app2 is reported; if none is set up, add the label "rollcall.backup: 1h"'
+    Text: 'no backup of the path /srv/app2 is reported; if none is set up, add "backup: 1h" to x-rollcall'
 the backups of services count in what-if only if their target would remain:
   - - - '"docker rollcall restore" could use the backup of my_shop-db (5 minutes old) and my_shop-worker (5 minutes old).'
     - - There would be no backup of the data of my_shop-cache.

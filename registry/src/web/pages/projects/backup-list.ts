@@ -33,7 +33,8 @@ export function backupList({ Services }: ProjectShape): Html | false {
 const notice = (text: string): Html => html`<div>${statusMark('warning')} ${text}.</div>`
 
 function details({ Targets }: ProjectBackupShape): Content {
-  if (Targets.length === 0) return html`. To make one every hour, add the label <code>rollcall.backup: 1h</code>.`
+  if (Targets.length === 0)
+    return html`. To make one every hour, add <code>backup: 1h</code> to <code>x-rollcall</code>.`
   return Targets.map(
     ({ Name, DataHost, At, VerifiedAt, OldestAt }) =>
       html`<div class="soft">${DataHost && `Data of ${DataHost}: `}${ago(At, 'none yet')} on ${Name}, ${VerifiedAt && 'verified '}${ago(VerifiedAt, 'not verified yet')}${OldestAt && html`. The oldest backup was ${ago(OldestAt, '')}`}</div>`,

@@ -78,8 +78,8 @@ page of a project shows the sites, the containers of each host and the dependenc
     - nginx on host1 nginx ✓ healthy host1 web on host2 and host3 web ✓ healthy host2, host3 migrate on host2 migrate ✓ finished host2 redis on host2 redis ✓ healthy host2 db on host3 db ✓ healthy host3
     - Arrows point to dependencies. Dashed arrows cross hosts.
     - Backups
-    - "db: no backup. To make one every hour, add the label rollcall.backup: 1h."
-    - "redis: no backup. To make one every hour, add the label rollcall.backup: 1h."
+    - "db: no backup. To make one every hour, add backup: 1h to x-rollcall."
+    - "redis: no backup. To make one every hour, add backup: 1h to x-rollcall."
     - Recent events
     - No recent events.
     - All events of containers
@@ -135,8 +135,8 @@ page of a project keeps an unreachable host in its place, with the last report o
     - nginx on host1 nginx ✓ healthy host1 web on host2 and host3 web ? 1 of 2 up host2, host3 migrate on host2 migrate ✓ finished host2 redis on host2 redis ✓ healthy host2 db on host3 db ? unknown host3
     - Arrows point to dependencies. Dashed arrows cross hosts.
     - Backups
-    - "db: no backup. To make one every hour, add the label rollcall.backup: 1h."
-    - "redis: no backup. To make one every hour, add the label rollcall.backup: 1h."
+    - "db: no backup. To make one every hour, add backup: 1h to x-rollcall."
+    - "redis: no backup. To make one every hour, add backup: 1h to x-rollcall."
 page of a project does not call a project healthy whose containers look up a missing service:
   - "blog: blog-queue is down"
 page of a project suggests near names for an unknown project:
@@ -157,8 +157,8 @@ projects on other pages lead the overview, which shows each container once and l
     - "! host3 would cause an outage blog-db will be down (no replica or standby)"
     - Backups
     - "! 2 services have no backup"
-    - '! blog-db No backup is reported; if none is set up, add the label "rollcall.backup: 1h"'
-    - '! blog-redis No backup is reported; if none is set up, add the label "rollcall.backup: 1h"'
+    - '! blog-db No backup is reported; if none is set up, add "backup: 1h" to x-rollcall'
+    - '! blog-redis No backup is reported; if none is set up, add "backup: 1h" to x-rollcall'
     - ✕
     - blog-db is down
     - blog-db-1 on host3 was killed (at 2026-01-31 03:00:00 UTC). web depends on db.
