@@ -69,6 +69,16 @@ describe('a lost host with five of ten projects', () => {
     )
   })
 
+  it('is one problem also while only one proxy has noticed the outage', async () => {
+    const { sites, titles } = await lostHost()
+    sites.clearNotices('host3')
+    const problemIds = () => sites.status().Problems.map(({ ID }) => ID)
+    assert.deepEqual(problemIds(), ['silent/hosts/host2'])
+    assert.equal(titles().length, 1)
+    sites.notice('host1', entryNotices.site, 'shop.example.com')
+    assertMentions(titles(), 'shop.example.com fails through the proxy on host1')
+  })
+
   it('shows the projects as running afterwards, and keeps their losses while the host is away', async () => {
     const { cluster, sites } = await lostHost()
     await cluster.finishTakeovers()

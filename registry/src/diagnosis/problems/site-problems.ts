@@ -116,6 +116,8 @@ function outageOf(
     ...{ ...about, since: notice.since, title: `${name} fails through the proxy on ${hostNames(failing)}` },
     detail: `${symptom} It works through ${hostNames(proxies.filter((host) => !failing.includes(host)))}.`,
     next: stepOn(failing[0] as HostState, `docker logs --tail 20 ${proxyContainer}`),
+    // The proxies check at different moments, so they notice the beginning and the end of an outage one by one.
+    lostHost: cause.lostHost,
   }
 }
 
