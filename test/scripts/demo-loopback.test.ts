@@ -72,6 +72,9 @@ describe('scripts/demo.sh --loopback', () => {
       `Application distributed_app with element server2 on port 2002 found on node host2 (${prefix}.16).`,
       `We can also resolve DNS - distributed_app resolves to ${prefix}.22 and ${prefix}.16.`,
     ])
+    const readme = readFileSync(join(import.meta.dirname, '../../README.md'), 'utf8')
+    const excerpt = readme.replaceAll('10.0.77.', `${prefix}.`).match(/^Application .*/gm)
+    assert.deepEqual(excerpt, report.slice(0, 2), 'the README shows the beginning of the report')
     await until('the end of all processes of the demo', () => demoProcesses().length === 0, 10_000)
     assert.deepEqual(readdirSync(join(folder, 'state')), [])
   })
