@@ -13,7 +13,7 @@
 #
 # By default Node opens a debugger on SIGUSR1, which any process that may signal it can send; --disable-sigusr1 prevents that.
 # The registry handles the signal itself: it writes its metrics.
-ARG NODE_IMAGE=node:24-bookworm-slim
+ARG NODE_IMAGE=node:26-bookworm-slim
 ARG RUNTIME_IMAGE
 
 # Makes dist/. scripts/images.sh sends it along where it has made it already: nothing is installed then, and no network needed.
@@ -41,7 +41,12 @@ RUN set -e; \
     mkdir -p base/usr/local/bin base/usr/local/lib/rollcall; \
     cp compose/image/init base/usr/local/bin; \
     cp dist/sources base/usr/local/lib/rollcall; \
-    if [ -n "$RUNTIME_IMAGE" ]; then cp "$(command -v node)" base/usr/local/bin; fi
+    if [ -n "$RUNTIME_IMAGE" ]; then \
+      cp "$(command -v node)" base/usr/local/bin; \
+      # Node needs libatomic, which Debian's images lack.
+      mkdir base/usr/lib; \
+      for library in $(ldd "$(command -v node)" | grep -o '/[^ ]*/libatomic[^ ]*'); do cp -L "$library" base/usr/lib; done; \
+    fi
 
 FROM ${RUNTIME_IMAGE:-${NODE_IMAGE}} AS base
 COPY --from=programs /rollcall/base /

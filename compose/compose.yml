@@ -25,7 +25,7 @@ x-build: &build
   context: ..
   dockerfile: compose/Dockerfile
   args:
-    NODE_IMAGE: "${NODE_IMAGE:-node:24-bookworm-slim}"
+    NODE_IMAGE: "${NODE_IMAGE:-node:26-bookworm-slim}"
     RUNTIME_IMAGE: "${RUNTIME_IMAGE:-}"
     NPM_REGISTRY: "${NPM_REGISTRY:-}"
 

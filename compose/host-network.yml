@@ -17,7 +17,7 @@ services:
       dockerfile: compose/Dockerfile
       target: registry
       args:
-        NODE_IMAGE: "${NODE_IMAGE:-node:24-bookworm-slim}"
+        NODE_IMAGE: "${NODE_IMAGE:-node:26-bookworm-slim}"
         RUNTIME_IMAGE: "${RUNTIME_IMAGE:-}"
         NPM_REGISTRY: "${NPM_REGISTRY:-}"
     network_mode: host

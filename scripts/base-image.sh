@@ -2,12 +2,12 @@
 # Makes stand-in base images where no image registry can be reached, for the demo's and the tests' own engines.
 #
 #   scripts/base-image.sh            into the engine that DOCKER_HOST names:
-#                                      node:24-bookworm-slim   what compose/Dockerfile is built from
+#                                      node:26-bookworm-slim   what compose/Dockerfile is built from
 #   scripts/base-image.sh --files    only the files, and prints their folder
 #
 # The files come from this machine's Debian packages (through apt; nothing is installed), from the Node that scripts/node.sh
 # brings, so that images and tests run the very same Node, and from npm's own package. They are kept in .cache/, which git ignores. It refuses to tag a stand-in in an engine whose DOCKER_HOST is not set: on your own engine the real
-# node:24-bookworm-slim belongs there, and docker pulls it by itself.
+# node:26-bookworm-slim belongs there, and docker pulls it by itself.
 set -euo pipefail
 # The files must be readable for all users: the programs in the images do not run as root.
 umask 022
@@ -15,7 +15,7 @@ umask 022
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 source "$root/scripts/tools/debian.sh"
 cache=${ROLLCALL_CACHE:-$root/.cache}/base
-image=${NODE_IMAGE:-node:24-bookworm-slim}
+image=${NODE_IMAGE:-node:26-bookworm-slim}
 
 # Shells with the usual commands (setpriv is in util-linux, getent in libc-bin), the C++ runtime Node is linked with, names of services and users.
 packages=(base-files base-passwd bash coreutils dash findutils grep sed mawk netbase libc-bin util-linux libstdc++6 libatomic1)

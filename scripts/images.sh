@@ -15,7 +15,7 @@
 #   NODE_IMAGE, RUNTIME_IMAGE, NPM_REGISTRY    Build arguments; see compose/Dockerfile.
 #
 # If npm is installed, the script first bundles the code with the Node from scripts/node.sh. Docker then needs the
-# network only to pull node:24-bookworm-slim, if that image is missing. Without npm, the Docker build downloads the
+# network only to pull node:26-bookworm-slim, if that image is missing. Without npm, the Docker build downloads the
 # npm packages and bundles the code.
 set -euo pipefail
 any_system=yes source "$(dirname "${BASH_SOURCE[0]}")/host/needs-linux.sh"
@@ -24,7 +24,7 @@ root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 cd "$root"
 source scripts/host/progress.sh
 source scripts/host/local-engine.sh
-image=${NODE_IMAGE:-node:24-bookworm-slim}
+image=${NODE_IMAGE:-node:26-bookworm-slim}
 all=(registry registrator distributed_app distributed_client)
 names=()
 redis=no

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Provides a version of Node that can run TypeScript directly (22.18, 23.6 or later), and puts it first on PATH.
+# Provides Node 26 or later, and puts it first on PATH.
 #
 #   source scripts/node.sh     Add that Node to the PATH of the current shell.
 #   scripts/node.sh CMD ARGS   Run CMD with that Node.
@@ -9,12 +9,10 @@
 # .node/ in this repository, which git ignores. It runs no install scripts and does not change the system.
 # If npm is not installed, the script lists the Debian packages to install.
 
-rollcall_node_version=24.21.0
+rollcall_node_version=26.15.1
 
 rollcall_node_is_new_enough() {
-  [[ $("$1" --version 2>/dev/null) =~ ^v([0-9]+)\.([0-9]+)\. ]] || return 1
-  local major=${BASH_REMATCH[1]} minor=${BASH_REMATCH[2]}
-  ((major > 23 || (major == 23 && minor >= 6) || (major == 22 && minor >= 18)))
+  [[ $("$1" --version 2>/dev/null) =~ ^v([0-9]+)\. ]] && ((BASH_REMATCH[1] >= 26))
 }
 
 rollcall_node() {
@@ -31,7 +29,7 @@ rollcall_node() {
     x86_64) architecture=x64 ;;
     aarch64 | arm64) architecture=arm64 ;;
     *)
-      echo "scripts/node.sh: no Node package is available for $(uname -m); install Node 22.18 or later, then try again" >&2
+      echo "scripts/node.sh: no Node package is available for $(uname -m); install Node 26 or later, then try again" >&2
       return 1
       ;;
   esac
@@ -39,7 +37,7 @@ rollcall_node() {
   folder=$root/.node/$rollcall_node_version-$architecture
   if [[ ! -x $folder/bin/node ]]; then
     if ! command -v npm >/dev/null; then
-      echo "scripts/node.sh: requires Node 22.18 or later, or npm to download it; on Debian, run as root: apt-get update && apt-get install -y --no-install-recommends nodejs npm" >&2
+      echo "scripts/node.sh: requires Node 26 or later, or npm to download it; on Debian, run as root: apt-get update && apt-get install -y --no-install-recommends nodejs npm libatomic1" >&2
       return 1
     fi
     echo "scripts/node.sh: downloading Node $rollcall_node_version into .node/, because the system's Node is missing or too old" >&2
@@ -47,7 +45,7 @@ rollcall_node() {
     stage=$(mktemp -d "$root/.node/stage.XXXXXX") || return 1
     (cd "$stage" && npm pack --silent "$package@$rollcall_node_version" >/dev/null && tar -xzf "$package-$rollcall_node_version.tgz") || {
       rm -rf "$stage"
-      echo "scripts/node.sh: could not download $package@$rollcall_node_version with npm; install Node 22.18 or later, then try again" >&2
+      echo "scripts/node.sh: could not download $package@$rollcall_node_version with npm; install Node 26 or later, then try again" >&2
       return 1
     }
     # A parallel run may have created the folder first; use that one.
@@ -55,7 +53,11 @@ rollcall_node() {
     rm -rf "$stage"
   fi
   rollcall_node_is_new_enough "$folder/bin/node" || {
-    echo "scripts/node.sh: $folder/bin/node does not run on this machine; delete $folder, then install Node 22.18 or later" >&2
+    if [[ $("$folder/bin/node" --version 2>&1) == *libatomic* ]]; then
+      echo "scripts/node.sh: Node $rollcall_node_version needs the library libatomic.so.1; on Debian, run as root: apt-get update && apt-get install -y libatomic1" >&2
+      return 1
+    fi
+    echo "scripts/node.sh: $folder/bin/node does not run on this machine; delete $folder, then install Node 26 or later" >&2
     return 1
   }
   echo "$folder/bin"

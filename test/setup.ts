@@ -2,7 +2,7 @@
  * Properties are tried on the same inputs in every run, so that a change is judged and not chance. Other inputs:
  * `PROPERTIES=random`, or a number; a failure prints the seed that makes it again.
  */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { beginSnapshots, closeSnapshots, endSnapshots } from './snapshot.ts'
 
 const given = process.env.PROPERTIES

@@ -1,6 +1,6 @@
 # rollcall/redis: Debian's own Redis, for the demo and the tests where no image registry can be reached.
 # scripts/images.sh --redis builds it; redis.tar.gz comes from scripts/base-image.sh. Elsewhere use any Redis image.
-ARG NODE_IMAGE=node:24-bookworm-slim
+ARG NODE_IMAGE=node:26-bookworm-slim
 FROM ${NODE_IMAGE}
 LABEL org.opencontainers.image.title="rollcall/redis" org.opencontainers.image.description="Debian's Redis server"
 ADD redis.tar.gz /

@@ -26,7 +26,7 @@ const { values } = parseArgs({
 assert.ok(Number(values.rounds) >= 1, `--rounds: expected a positive number, received "${values.rounds}"`)
 for (const delay of values.delay) assert.ok(Number(delay) >= 0, `--delay: expected milliseconds, received "${delay}"`)
 
-const image = 'node:24-bookworm-slim'
+const image = 'node:26-bookworm-slim'
 const idle = { image, command: ['sleep', 'infinity'], init: true, volumes: ['./settings:/settings:ro'] }
 const on = (host: string): object => ({ ...idle, labels: { 'rollcall.host': host } })
 const services = Object.fromEntries(Array.from({ length: 10 }, (_, at) => [`s${at}`, on(`host${2 + (at % 2)}`)]))

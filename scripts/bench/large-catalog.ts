@@ -161,7 +161,7 @@ export async function largeCatalog(host: string, pid: number, services: number, 
 
   const long: Catalog['long'] = new Map()
   let alone = 0
-  for (const end = performance.now() + 3000; performance.now() < end; ) {
+  for (const end = performance.now() + 3000; performance.now() < end;) {
     alone = Math.max(alone, await took('/v1/kv/bench/1'))
     await new Promise((again) => setTimeout(again, 1))
   }

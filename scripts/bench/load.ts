@@ -111,7 +111,7 @@ export async function closedLoop(
   let next = 0
   await Promise.all(
     Array.from({ length: clients }, async () => {
-      for (let at = performance.now(); at < end; ) {
+      for (let at = performance.now(); at < end;) {
         await one(next++)
         const now = performance.now()
         took.push(now - at)

@@ -39,7 +39,7 @@ async function open(): Promise<Server> {
 if (process.send !== undefined) {
   process.once('message', (_message, server) => {
     forward(server as Server)
-    process.disconnect()
+    process.disconnect?.()
   })
 } else {
   const server = await open()

@@ -117,7 +117,7 @@ async function nextSecond(): Promise<Visit[]> {
 async function untilServedBy(hosts: string[], onSecond: (second: Visit[]) => void): Promise<void> {
   const limit = startedVisits.length + maxSeconds * visitsPerSecond
   const expected = `${hosts.join(' and ')} to answer all requests${hasCounter ? ', and to count all visits,' : ''}`
-  for (let stable = 0; stable < stableSeconds; ) {
+  for (let stable = 0; stable < stableSeconds;) {
     if (visits.length + visitsPerSecond > limit) fail(`expected ${expected} within ${maxSeconds} seconds`)
     const second = await nextSecond()
     onSecond(second)

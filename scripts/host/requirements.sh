@@ -42,7 +42,7 @@ check_engine() { # VERSION
   # The daemon's architecture decides: 32-bit Raspberry Pi OS has a 64-bit kernel.
   case ${NODE_IMAGE:-}$(docker version --format '{{.Server.Arch}}' 2>/dev/null) in
     arm | 386)
-      fail "Docker on this host is a 32-bit program, but Rollcall's base image, Node.js 24, requires a 64-bit system such as amd64 or arm64. Install a 64-bit operating system, such as Raspberry Pi OS (64-bit); a 64-bit kernel alone is not enough"
+      fail "Docker on this host is a 32-bit program, but Rollcall's base image, Node.js 26, requires a 64-bit system such as amd64 or arm64. Install a 64-bit operating system, such as Raspberry Pi OS (64-bit); a 64-bit kernel alone is not enough"
       ;;
   esac
 }

@@ -11,13 +11,13 @@ fail() {
   exit 1
 }
 
-# Returns if the command cannot run TypeScript.
+# Returns if the command cannot run TypeScript. That accepts Node 22.18 or later, because an upgrade begins with the Node of the old release.
 run_with() { # COMMAND...
   "$@" "$root/scripts/installer/lib/errors.ts" </dev/null &>/dev/null || return 0
   exec "$@" --no-warnings "$root/scripts/installer/main.ts" "${script%.sh}" "$root" ${arguments[@]+"${arguments[@]}"}
 }
 
-# A host with another C library, such as Alpine, uses the libraries of the image.
+# A host without libatomic, or with another C library, such as Alpine, uses the libraries of the image.
 run_with_copy() { run_with "$1/node" && run_with "$1"/ld-* --library-path "$1" "$1/node"; } # DIRECTORY
 
 copy=$root/scripts/.node
@@ -27,7 +27,7 @@ run_with_copy "$copy"
 
 command -v docker >/dev/null || fail 'the docker command is not installed; on Debian, run: apt-get install -y docker.io (add docker-cli on Debian 13 or later)'
 output=$(docker version 2>&1 >/dev/null) || fail "cannot use the Docker daemon at ${DOCKER_HOST:-/var/run/docker.sock}: ${output##*$'\n'}"
-base=${NODE_IMAGE:-node:24-bookworm-slim}
+base=${NODE_IMAGE:-node:26-bookworm-slim}
 run_with_images() {
   for each in rollcall/registrator rollcall/registry "$base"; do
     if image=$(docker image inspect --format '{{.Id}}' "$each" 2>/dev/null) && bash "$root/scripts/host/copy-node.sh" "$image" "$copy"; then run_with_copy "$copy"; fi
@@ -43,4 +43,4 @@ else
     fail "could not pull the image $base (see above). If this host has no internet access, install from a release archive (docs/guides/install.md)"
 fi
 run_with_images
-fail "could not run the Node of an image in $copy; check the free disk space and the architecture of the image, or install Node 22.18 or later"
+fail "could not run the Node of an image in $copy; check the free disk space and the architecture of the image, or install Node 26 or later"

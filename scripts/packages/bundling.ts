@@ -24,7 +24,7 @@ export const programs: Record<string, string> = {
   distributed_client: 'distributed_client/src/main.ts',
 }
 
-const target = 'node22'
+const target = 'node26'
 
 /** Replaces modules that these programs never use with empty ones. */
 const lean: Plugin = {
@@ -123,7 +123,7 @@ const shortLocals: Plugin = {
 /** Hash of the sources, which `registry version` and the label `rollcall.sources` of the images show. */
 export const sourceHash = (): string => execFileSync(join(root, 'scripts/source-hash.sh'), { encoding: 'utf8' }).trim()
 
-/** @param options entry points, output and format; by default an ES module for Node 22 */
+/** @param options entry points, output and format; by default an ES module for Node 26 */
 export function bundle(options: BuildOptions): Promise<BuildResult<{ metafile: true }>> {
   return build({
     absWorkingDir: root,

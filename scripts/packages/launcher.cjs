@@ -5,16 +5,18 @@
 const { existsSync } = require('fs')
 const { basename, join } = require('path')
 
+const major = Number.parseInt(process.versions.node, 10)
+
 /** The options of Node for a program, as in a clone and in the images: `registry/bin/registry` and `compose/image/registrator` explain them. */
-function optionsFor(name, words, major) {
+function optionsFor(name, words) {
   if (name === 'registrator') {
     const smallHeap = ['--max-semi-space-size=1', '--heap-growing-percent=10', '--optimize-for-size']
     return ['--disable-sigusr1', ...smallHeap, '--no-concurrent-sparkplug', '--no-concurrent-recompilation']
   }
   if (name !== 'registry' || words[0] !== 'agent') return []
   const batched = '--test-udp-no-try-send'
-  // Node has the option up to version 24 at least; a newer one is asked.
-  const isKnown = major <= 24 || require('child_process').spawnSync(process.execPath, [batched, '--version']).status === 0
+  // Node 26 has the option; a newer version is asked.
+  const isKnown = major === 26 || require('child_process').spawnSync(process.execPath, [batched, '--version']).status === 0
   return ['--max-semi-space-size=32'].concat(isKnown ? [batched] : [])
 }
 
@@ -30,9 +32,8 @@ function fail(name, reason) {
 }
 
 module.exports = function launch(name) {
-  const [major, minor] = process.versions.node.split('.').map(Number)
-  if (major < 22 || (major === 22 && minor < 18)) {
-    fail(name, `requires Node 22.18 or later, but ${process.execPath} is Node ${process.versions.node}`)
+  if (major < 26) {
+    fail(name, `requires Node 26 or later, but ${process.execPath} is Node ${process.versions.node}`)
   }
   const program = pathOf(name)
   if (program === undefined) {
@@ -43,7 +44,7 @@ module.exports = function launch(name) {
   // A link with the name `consul` gives Consul's output.
   process.env.ROLLCALL_CALLED_AS = basename(process.argv[1])
   const words = process.argv.slice(2)
-  const options = optionsFor(name, words, major)
+  const options = optionsFor(name, words)
   if (options.length > 0 && process.execve !== undefined) {
     if (name === 'registrator') process.env.MALLOC_ARENA_MAX = '1'
     process.execve(process.execPath, [process.execPath].concat(process.execArgv, options, program, words), process.env)

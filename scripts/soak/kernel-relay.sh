@@ -16,7 +16,7 @@ trap 'rm -rf "$folder"' EXIT
 root=$folder/root
 
 echo "-- unpacking Debian's kernel and programs"
-debian_rootfs "$root" "$folder" linux-image-amd64 kmod bash dash coreutils grep mount util-linux libstdc++6 \
+debian_rootfs "$root" "$folder" linux-image-amd64 kmod bash dash coreutils grep mount util-linux libstdc++6 libatomic1 \
   conntrack iproute2 iptables nftables wireguard-tools iputils-ping socat
 mv "$root"/boot/vmlinuz-* "$folder/kernel"
 modules=("$root"/usr/lib/modules/*)

@@ -58,7 +58,7 @@ async function noteAnswers(): Promise<void> {
 
 async function rounds(): Promise<void> {
   const delays = new Map<string, number[]>()
-  for (const end = performance.now() + Number(values.minutes) * 60_000; performance.now() < end; ) {
+  for (const end = performance.now() + Number(values.minutes) * 60_000; performance.now() < end;) {
     const [[what, cause], host] = [anyOf(Object.entries(faults)), anyOf(names)]
     await cause(host)
     const from = Date.now()
@@ -118,11 +118,11 @@ async function crowd(): Promise<void> {
   const answering = `require("net").createServer((socket) => socket.end("x")).listen(5432)`
   hosts.type(
     'host2',
-    `docker run -d --name published -p 5432 -e SERVICE_IGNORE=1 node:24-bookworm-slim node -e '${answering}'`,
+    `docker run -d --name published -p 5432 -e SERVICE_IGNORE=1 node:26-bookworm-slim node -e '${answering}'`,
   )
   await costs('ten containers')
   const idle = {
-    image: 'node:24-bookworm-slim',
+    image: 'node:26-bookworm-slim',
     command: ['sleep', 'infinity'],
     stop_signal: 'SIGKILL',
     networks: ['front', 'back'],

@@ -14,7 +14,7 @@ deployment_tests='test/docker/(gate/(first-user|journey|upgrade)|(gate|long)/(ba
 
 node_requirements() {
   local install=$1
-  [[ -d node_modules ]] || debian_need "$install" npm:'nodejs npm' || return 1
+  [[ -d node_modules ]] || debian_need "$install" npm:'nodejs npm libatomic1' || return 1
   source scripts/node.sh || return 1
   PATH=$PWD/node_modules/.bin:$PATH
   if [[ $install == no && ! -d node_modules ]]; then
@@ -43,7 +43,7 @@ program_requirements() {
   fi
   if [[ $files == *test/packages/* ]]; then
     needed+=(qemu-aarch64-static:qemu-user-static groff:groff-base
-      /usr/aarch64-linux-gnu/lib/ld-linux-aarch64.so.1:libstdc++6-arm64-cross)
+      /usr/aarch64-linux-gnu/lib/ld-linux-aarch64.so.1:'libstdc++6-arm64-cross libatomic1-arm64-cross')
     if ((EUID == 0)); then needed+=(systemd-nspawn:systemd-container); fi
   fi
   debian_need "$install" "${needed[@]}" || code=1

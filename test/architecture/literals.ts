@@ -19,7 +19,7 @@ export const literalTexts = (source: string): string[] => literalsUntilBrace(`${
 function literalsUntilBrace(source: string, start: number): Literal {
   const texts: string[] = []
   let depth = 0
-  for (let at = start; at < source.length; ) {
+  for (let at = start; at < source.length;) {
     const character = source.charAt(at)
     skipped.lastIndex = at
     if (skipped.test(source)) at = skipped.lastIndex

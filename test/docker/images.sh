@@ -28,7 +28,7 @@ make_archive() (
   mkdir -p "$folder"
   # With a strict umask, to test that the images' files are readable for the images' user in any case.
   (umask 077 && on host1 scripts/images.sh --stand-in --redis "${images[@]}")
-  on host1 docker save node:24-bookworm-slim rollcall/redis "${images[@]/#/rollcall/}" >"$folder/new.tar"
+  on host1 docker save node:26-bookworm-slim rollcall/redis "${images[@]/#/rollcall/}" >"$folder/new.tar"
   mv "$folder/new.tar" "$folder/images.tar"
 )
 

@@ -57,9 +57,9 @@ export class LaptopCluster extends EntryCluster {
     // The hosts may have no route to Debian's packages.
     hosts.must(['scripts/base-image.sh', '--files'])
     hosts.type('host1', 'scripts/base-image.sh')
-    buildEntryBase(hosts, 'node:24-bookworm-slim')
+    buildEntryBase(hosts, 'node:26-bookworm-slim')
     importTraefik(hosts, ['host1'])
-    hosts.type('host1', `docker save -o ${folder}/base.tar node:24-bookworm-slim traefik:v3`)
+    hosts.type('host1', `docker save -o ${folder}/base.tar node:26-bookworm-slim traefik:v3`)
     for (const host of this.#names) this.#provision(host)
     const cable = `ip netns add "$0"; ip -n "$1" link add laptop type veth peer name cable netns "$0"; ip -n "$1" link set laptop master br0 up
       ip -n "$0" address add ${laptopAddress}/24 dev cable; ip -n "$0" link set cable up; ip -n "$0" link set lo up`

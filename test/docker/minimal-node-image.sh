@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Prints the path of a root file system like that of node:24-bookworm-slim, for `docker import`: Debian 12 from mmdebstrap, and Node.
+# Prints the path of a root file system like that of node:26-bookworm-slim, for `docker import`: Debian 12 from mmdebstrap, and Node.
 #
 # Unlike the image of scripts/base-image.sh, this system has apt and none of the packages that compose/Dockerfile installs. Its
 # mirror is test/docker/debian-mirror.ts. The archive is kept in .cache/, which git ignores.

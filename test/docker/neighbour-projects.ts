@@ -4,7 +4,7 @@
  */
 import { type HostName, type Hosts, until } from './hosts.ts'
 
-const image = 'node:24-bookworm-slim'
+const image = 'node:26-bookworm-slim'
 const server = 'require("http").createServer((_, answer) => answer.end(process.env.PROJECT)).listen(8080)'
 
 /** Arguments: pause in ms, `private` or `published`, projects. Prints each outcome that differs from the one before, and counts. */

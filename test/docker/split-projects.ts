@@ -95,7 +95,7 @@ export class SplitProjects {
   compose(host: HostName, project: string, words: string): Promise<string> {
     const { parts: settings = {}, networks = {} } = shapes[project] as Shape
     const service = (part: Part) => ({
-      image: 'node:24-bookworm-slim',
+      image: 'node:26-bookworm-slim',
       init: true,
       restart: 'always',
       command: ['node', '-e', program, `${project}/${part}`, ...(part === 'web' ? this.#asked(project) : [])],

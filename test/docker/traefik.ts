@@ -10,7 +10,7 @@ export function importTraefik(hosts: Hosts, names: readonly HostName[]): void {
   const program = hosts.must(['scripts/tools/peer-traefik.sh']).trim()
   const context = join(hosts.disk('host1'), '../traefik-image')
   mkdirSync(context, { recursive: true })
-  writeFileSync(`${context}/Dockerfile`, 'FROM node:24-bookworm-slim\nCOPY traefik /\nENTRYPOINT ["/traefik"]\n')
+  writeFileSync(`${context}/Dockerfile`, 'FROM node:26-bookworm-slim\nCOPY traefik /\nENTRYPOINT ["/traefik"]\n')
   hosts.must(['cp', program, `${context}/traefik`])
   for (const host of names) hosts.type(host, `DOCKER_BUILDKIT=0 docker build -q -t traefik:v3 ${context}`)
 }
@@ -27,7 +27,7 @@ export function buildEntryBase(hosts: Hosts, tag: string): void {
   const context = join(dirname(hosts.disk('host1')), 'entry-image')
   mkdirSync(context, { recursive: true })
   hosts.must(['cp', hosts.must(['test/docker/debian-image.sh', 'keepalived', 'curl']).trim(), `${context}/files.tar`])
-  writeFileSync(`${context}/Dockerfile`, 'FROM node:24-bookworm-slim\nADD files.tar /\n')
+  writeFileSync(`${context}/Dockerfile`, 'FROM node:26-bookworm-slim\nADD files.tar /\n')
   hosts.type('host1', `DOCKER_BUILDKIT=0 docker build -q -t ${tag} ${context}`)
 }
 

@@ -11,7 +11,7 @@ const services = {
   host2: { name: 'app', networks: ['back', 'front'], peers: ['web', 'db'] },
   host3: { name: 'db', networks: ['back'], peers: ['app'] },
 }
-const image = 'node:24-bookworm-slim'
+const image = 'node:26-bookworm-slim'
 const volume = `${root}/test/docker/traffic-peer.ts:/peer.mts:ro`
 const peerName = (host: HostName) => `peer-${host}.service.consul`
 const containersOf = (host: HostName) => [`peer-${host}`, `shop-${services[host].name}-1`]

@@ -87,8 +87,10 @@ describe('the single executable', () => {
   it('serves on arm64', async function () {
     const libraries = '/usr/aarch64-linux-gnu'
     const isEmulated = spawnSync('qemu-aarch64-static', ['-version']).status === 0
-    if (!isEmulated || !existsSync(join(libraries, 'lib/libstdc++.so.6'))) {
-      explainSkip('nothing emulates arm64 here: apt-get install qemu-user-static libstdc++6-arm64-cross')
+    if (!isEmulated || ['libstdc++.so.6', 'libatomic.so.1'].some((name) => !existsSync(join(libraries, 'lib', name)))) {
+      explainSkip(
+        'nothing emulates arm64 here: apt-get install qemu-user-static libstdc++6-arm64-cross libatomic1-arm64-cross',
+      )
       return this.skip()
     }
     const path = await buildExecutable({ architecture: 'arm64', folder })

@@ -270,10 +270,10 @@ describe('the npm package', () => {
     }
     const system = '/usr/bin/node'
     const version = existsSync(system) ? spawnSync(system, ['--version'], { encoding: 'utf8' }).stdout.trim() : ''
-    if (!/^v(1\d|2[01])\./.test(version)) return
+    if (!/^v(1\d|2[0-5])\./.test(version)) return
     const { status, stderr } = spawnSync(system, [command('registry'), 'agent', '-dev'], { encoding: 'utf8' })
     assert.equal(status, 1, stderr)
-    assertMentions(stderr, /^registry: .*\n$/, '22.18', system, version.slice(1))
+    assertMentions(stderr, /^registry: .*\n$/, 'Node 26', system, version.slice(1))
   })
 
   describe('from a clone', () => {

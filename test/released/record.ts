@@ -78,7 +78,7 @@ async function bundledStore(): Promise<Uint8Array> {
     bundle: true,
     platform: 'node',
     format: 'esm',
-    target: 'node22',
+    target: 'node26',
     minify: true,
     keepNames: true,
     legalComments: 'eof',

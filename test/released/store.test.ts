@@ -3,7 +3,7 @@
  * bytes: commands, results, snapshots. Each test gives one log to both, and each takes over from a snapshot of the other.
  */
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { pack } from 'msgpackr/pack'
 import { type Command, dated, encodeCommand, type Result, requiredFormat } from '../../registry/src/store/command.ts'
 import { writtenResult } from '../../registry/src/store/kv/value-encoding.ts'
@@ -66,10 +66,10 @@ for (const { commit, level } of releases) {
       released = await releasedStore(commit)
     })
 
-    it('have the same bytes after any log', () => {
+    it('have the same bytes after any log', async () => {
       const from = fc.option(fc.tuple(fc.constantFrom('one', 'other'), fc.integer({ min: 1, max: 9 }), fc.constant(0)))
       const command = anyCommand.filter(({ type }) => type !== 'level.set')
-      fc.assert(
+      await fc.assert(
         fc.property(fc.array(fc.tuple(command, from), { maxLength: 60 }), (commands) => {
           const log = new SharedLog(released, level)
           log.apply({ type: 'catalog.register', node: node('n1'), checks: [] })
@@ -85,8 +85,8 @@ for (const { commit, level } of releases) {
     })
 
     if (level > 1) {
-      it(`have the same bytes after any log at level ${level}, also with tokens and policies`, () => {
-        fc.assert(
+      it(`have the same bytes after any log at level ${level}, also with tokens and policies`, async () => {
+        await fc.assert(
           fc.property(anyLog, (commands) => {
             const log = new SharedLog(released, level)
             log.apply({ type: 'level.set', level })

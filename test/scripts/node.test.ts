@@ -8,7 +8,7 @@ import { fileURLToPath } from 'node:url'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 
-describe('a Node that runs TypeScript without a flag', () => {
+describe('a Node that is new enough', () => {
   let folder = ''
   before(() => {
     folder = mkdtempSync(join(tmpdir(), 'rollcall-node-'))
@@ -20,11 +20,10 @@ describe('a Node that runs TypeScript without a flag', () => {
 
   for (const [version, runs] of [
     ['v20.20.2', false],
-    ['v22.17.1', false],
-    ['v22.18.0', true],
-    ['v23.5.0', false],
-    ['v23.6.0', true],
-    ['v24.0.0', true],
+    ['v24.21.0', false],
+    ['v25.9.0', false],
+    ['v26.0.0', true],
+    ['v27.0.0', true],
   ] as const) {
     it(`${version}: ${runs ? 'yes' : 'no'}`, () => {
       const node = join(folder, 'bin/node')
@@ -48,7 +47,7 @@ describe('a Node that runs TypeScript without a flag', () => {
     it(`starts an agent ${knows ? 'with' : 'without'} the option for datagrams where it ${knows ? 'has' : 'lacks'} it`, () => {
       const node = join(folder, 'bin/node')
       const refusal = knows ? '' : 'case $1 in --test*) echo "bad option" >&2; exit 9 ;; esac\n'
-      writeFileSync(node, `#!/bin/sh\n${refusal}case $* in *--version) echo v26.0.0 ;; *) echo "$@" ;; esac\n`)
+      writeFileSync(node, `#!/bin/sh\n${refusal}case $* in *--version) echo v27.0.0 ;; *) echo "$@" ;; esac\n`)
       chmodSync(node, 0o755)
       const { stdout, stderr } = spawnSync(join(folder, 'registry/bin/registry'), ['agent'], {
         env: { ...process.env, PATH: `${folder}/bin:/usr/bin:/bin` },

@@ -66,7 +66,7 @@ export class JobSimulation {
   }
 
   async pass(duration: number, tick = 5 * minute): Promise<void> {
-    for (const end = this.time + duration; this.time < end; ) {
+    for (const end = this.time + duration; this.time < end;) {
       this.time += tick
       const delayed = this.#delayed.splice(0)
       for (const resume of delayed)

@@ -103,7 +103,7 @@ export class LogBench {
   readonly clock: Clock = {
     now: () => this.#now,
     pause: async (duration, signal) => {
-      for (const end = this.#now + duration; this.#now < end; ) await once(this.#ticks, 'tick', { signal })
+      for (const end = this.#now + duration; this.#now < end;) await once(this.#ticks, 'tick', { signal })
     },
   }
   isOutdated = async (): Promise<boolean> => false

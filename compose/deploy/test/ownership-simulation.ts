@@ -90,7 +90,7 @@ export class OwnershipSimulation {
   }
 
   run(seconds: number): this {
-    for (const end = this.#now + seconds * 1000; this.#now < end; ) {
+    for (const end = this.#now + seconds * 1000; this.#now < end;) {
       this.#now += tick
       const due = this.#events.filter(({ at }) => at <= this.#now)
       if (due.length > 0) this.#events = this.#events.filter(({ at }) => at > this.#now)

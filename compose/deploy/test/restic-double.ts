@@ -167,7 +167,7 @@ export class ResticDouble implements Restic {
     const pack = `${path}/data/${id}.pack`
     put(path, { [`locks/${id}`]: '', [`data/${id}.pack`]: '' })
     try {
-      for (let written = 0; written < bytes; ) {
+      for (let written = 0; written < bytes;) {
         if (written > 0) await disk?.afterPiece()
         this.#pathOf('upload', repository)
         const piece = Math.min(bytes - written, disk?.pieceSize ?? bytes)

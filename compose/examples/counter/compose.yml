@@ -1,7 +1,7 @@
 # A visit counter: three web servers and Redis. Nothing in this file is specific to Rollcall.
 services:
   web:
-    image: node:24-bookworm-slim
+    image: node:26-bookworm-slim
     command: [node, /app/server.mjs]
     init: true
     restart: unless-stopped

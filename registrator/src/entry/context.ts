@@ -27,7 +27,7 @@ export async function repeat(
   action: string,
   work: () => Promise<Millis>,
 ): Promise<void> {
-  for (let last = ''; !signal.aborted; ) {
+  for (let last = ''; !signal.aborted;) {
     let delay = retryDelay
     try {
       delay = await work()

@@ -12,7 +12,7 @@ interface WatchOptions {
 /** Runs until the signal fires. */
 export async function watchHostFailures(client: Client, { signal, onChange, pause }: WatchOptions): Promise<void> {
   let failed = ''
-  for (let index = 0; !signal.aborted; ) {
+  for (let index = 0; !signal.aborted;) {
     try {
       const result = await client.health.service(privateNetworkService, { index, wait: 60_000, signal })
       const hasFailed = result.value.filter(({ Checks }) =>

@@ -118,7 +118,7 @@ export async function runNetwork(options: NetworkOptions, client: Client, log: L
     onSuspicion: () => outages.follow(),
   })
   let last = ''
-  for (let failures = 0; !stopped.signal.aborted; ) {
+  for (let failures = 0; !stopped.signal.aborted;) {
     try {
       const hasChanged = monitor.takeChange()
       await network.round(AbortSignal.any([stopped.signal, monitor.signal]), hasChanged)
@@ -208,7 +208,7 @@ function coalesced(work: () => Promise<void>): () => void {
   let calls = 0
   return async () => {
     if (calls++ > 0) return
-    for (let handled = 0; handled < calls; ) {
+    for (let handled = 0; handled < calls;) {
       handled = calls
       await work()
     }

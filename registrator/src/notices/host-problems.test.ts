@@ -21,7 +21,7 @@ function watch(find: () => Promise<Condition[]>) {
   const poller = new ProblemPoller({ find, report: report, wall: () => now })
   /** @returns the kinds that were told last */
   const after = async (seconds: number) => {
-    for (const end = now + seconds * 1000; now < end; ) now += await poller.poll()
+    for (const end = now + seconds * 1000; now < end;) now += await poller.poll()
     return agent.lists.at(-1)?.map(({ kind }) => kind)
   }
   return { agent, after }

@@ -115,7 +115,7 @@ class World {
 
   /** In ticks. */
   async run(span: Millis): Promise<void> {
-    for (const until = this.now + span; this.now < until; ) {
+    for (const until = this.now + span; this.now < until;) {
       this.now += 100
       this.deadlines.tick(this.now)
       this.coordinates.tick(this.now)

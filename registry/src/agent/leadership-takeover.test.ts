@@ -24,7 +24,7 @@ function trial(self: string, builds: Record<string, string | undefined>) {
   }) as unknown as Member[]
   const takeover = new LeadershipTakeover({ self, replica, members: () => members })
   const pass = (millis: number) => {
-    for (const end = now + millis; now < end; ) {
+    for (const end = now + millis; now < end;) {
       now += 100
       takeover.tick(now)
     }

@@ -55,7 +55,7 @@ export function decode(bytes: Buffer): DerElement {
 /** An absent optional element has no children. */
 export function childrenOf(element: DerElement | undefined): DerElement[] {
   const children: DerElement[] = []
-  for (let rest = element?.content; rest?.length; ) {
+  for (let rest = element?.content; rest?.length;) {
     const child = decode(rest)
     children.push(child)
     rest = rest.subarray(child.bytes.length)

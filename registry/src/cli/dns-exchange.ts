@@ -93,7 +93,7 @@ const overTcp: Transport = ({ host, port }, packet, take, fail) => {
   let received: Buffer = Buffer.alloc(0)
   socket.on('error', fail)
   socket.on('close', () => fail(new Error('the connection was closed without a response')))
-  socket.on('data', (bytes) => {
+  socket.on('data', (bytes: Buffer) => {
     received = Buffer.concat([received, bytes])
     const message = takeMessage(received)
     if (message !== undefined) take(message)

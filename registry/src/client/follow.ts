@@ -31,7 +31,7 @@ export async function* follow<State extends { value: unknown }>(
 ): AsyncGenerator<State, void> {
   let last: State | undefined
   let yielded: string | undefined
-  for (let failures = 0; !signal.aborted; ) {
+  for (let failures = 0; !signal.aborted;) {
     try {
       last = await read(last)
       failures = 0

@@ -95,7 +95,7 @@ export function semaphore(client: Client, prefix: string, session: string, limit
       return holders.length < limit && write([...holders, session], modifyIndex)
     },
     async release() {
-      for (let done = false; !done; ) {
+      for (let done = false; !done;) {
         const { modifyIndex, holders } = await read({ consistent: true })
         done =
           !holders.includes(session) ||

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { check, EventLog, node, service } from '../../test/store/samples.ts'
 import { drainingOutput, startingOutput } from '../api/container-meta.ts'
 import { newerApiFormat, newestFormat } from '../format-versions.ts'
@@ -140,7 +140,7 @@ describe('the history of a service', () => {
     assert.equal(past.report(40, remove({})).text(15), '40 absent')
   })
 
-  it('says what the catalog said at each time, while the log has all events', () => {
+  it('says what the catalog said at each time, while the log has all events', async () => {
     const host = fc.constantFrom('a', 'b')
     const status = fc.constantFrom('passing', 'warning', 'critical')
     const command = fc.oneof(
@@ -150,7 +150,7 @@ describe('the history of a service', () => {
         .tuple(fc.constantFrom({}, { serviceId: 'web' }, { checkId: 'up' }), host)
         .map(([what, host]) => remove(what, host)),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(command, { minLength: 1, maxLength: 30, size: 'max' }), (commands) => {
         const past = new Past().report(0, gossip('passing')).report(0, gossip('passing', 'b'))
         const truth = commands.map((each, at) => {

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
 import { isIPv4, isIPv6 } from 'node:net'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { formatIp, parseIp } from '../lib/ip.ts'
 import { hexLabel, parseHexLabel, parseReverse } from './address-names.ts'
 
 describe('addresses', () => {
-  it('are the same again after being written', () => {
+  it('are the same again after being written', async () => {
     const octets = fc.oneof(
       fc.array(fc.nat(255), { minLength: 4, maxLength: 4 }),
       // With runs of zeros, for that is where the writing differs.
@@ -13,7 +13,7 @@ describe('addresses', () => {
         .array(fc.oneof(fc.constant([0, 0]), fc.tuple(fc.nat(255), fc.nat(255))), { minLength: 8, maxLength: 8 })
         .map((groups) => groups.flat()),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(octets, (address) => {
         const text = formatIp(address)
         const mapped = address.length === 16 && text.startsWith('::ffff:') && text.split(':').length === 5
@@ -24,7 +24,7 @@ describe('addresses', () => {
     )
   })
 
-  it('are what Node takes for addresses', () => {
+  it('are what Node takes for addresses', async () => {
     const part = fc.constantFrom(
       '0',
       '1',
@@ -44,7 +44,7 @@ describe('addresses', () => {
       ' ',
       '-1',
     )
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(part, { maxLength: 12 }), fc.constantFrom('', '.', ':'), (parts, between) => {
         const text = parts.join(between)
         const expected = isIPv4(text) || (isIPv6(text) && !text.includes('%'))

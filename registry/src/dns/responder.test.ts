@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { register, storeWithCatalog } from '../../test/api/catalog-store.ts'
 import { digQuery } from '../../test/api/dig.ts'
 import { responderOf } from '../../test/api/dns-responder.ts'
@@ -229,10 +229,10 @@ describe('a DNS server', () => {
     assert.deepEqual(edns, { size: 1232, version: 0, dnssec: true, options: [] })
   })
 
-  it('answers any packet or none, and never throws', () => {
+  it('answers any packet or none, and never throws', async () => {
     const responder = responderWith()
     const transport = fc.constantFrom<Transport>('udp', 'tcp')
-    fc.assert(
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 100 }), transport, (packet, transport) => {
         const reply = responder.respond(packet, transport)
         if (reply !== undefined) assert.ok(decode(reply as Uint8Array)?.response)
@@ -241,7 +241,7 @@ describe('a DNS server', () => {
     )
   })
 
-  it('answers damaged questions or says nothing, and never throws', () => {
+  it('answers damaged questions or says nothing, and never throws', async () => {
     const responder = responderWith({ nodeMetaTxt: true })
     const dig = fc.constantFrom(
       'web.service.consul SRV +edns',
@@ -253,7 +253,7 @@ describe('a DNS server', () => {
       'web.service.consul +edns +subnet=10.2.0.0/24',
     )
     const damage = fc.array(fc.tuple(fc.nat(), fc.integer({ min: 0, max: 255 })), { maxLength: 5 })
-    fc.assert(
+    await fc.assert(
       fc.property(dig, damage, fc.nat(5), (dig, places, cut) => {
         const packet = Buffer.from(encode(digQuery(dig).query))
         for (const [place, value] of places) packet[place % packet.length] = value

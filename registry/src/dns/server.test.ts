@@ -84,7 +84,7 @@ describe('a listening DNS server', () => {
       const socket = connect({ port, host, allowHalfOpen: true })
       const messages: Message[] = []
       let received = Buffer.alloc(0)
-      socket.on('data', (bytes) => {
+      socket.on('data', (bytes: Buffer) => {
         received = Buffer.concat([received, bytes])
         while (received.length >= 2 && received.length >= 2 + received.readUInt16BE(0)) {
           const end = 2 + received.readUInt16BE(0)
@@ -286,7 +286,7 @@ describe('a listening DNS server', () => {
     async function recursor(reply: (query: Message) => Partial<Message>): Promise<string> {
       const tcp = createServer((socket) => {
         socket.on('error', () => {})
-        socket.on('data', (bytes) => socket.end(framed(answer(bytes.subarray(2)))))
+        socket.on('data', (bytes: Buffer) => socket.end(framed(answer(bytes.subarray(2)))))
       })
       const answer = (packet: Uint8Array) => {
         const query = decode(packet) as Message

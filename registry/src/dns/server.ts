@@ -291,7 +291,7 @@ class Listener {
       () => idle.refresh(),
     )
     socket.setNoDelay(true)
-    socket.on('data', (bytes) => connection.data(bytes))
+    socket.on('data', (bytes: Buffer) => connection.data(bytes))
     socket.on('drain', () => connection.continue())
     socket.on('end', () => connection.ended())
     socket.on('error', () => socket.destroy())

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { readBase64 } from './base64.ts'
 
 describe('base64 in JSON', () => {
-  it('of any bytes is read as it was written, with line ends anywhere', () => {
-    fc.assert(
+  it('of any bytes is read as it was written, with line ends anywhere', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array(), fc.nat(), (bytes, place) => {
         const value = Buffer.from(bytes)
         const text = value.toString('base64')

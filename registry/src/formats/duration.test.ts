@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { BadRequest } from '../errors.ts'
 import { formatDuration, parseDuration } from './duration.ts'
 
@@ -64,8 +64,8 @@ describe('durations', () => {
     it(`${milliseconds} ms is written ${text}`, () => assert.equal(formatDuration(milliseconds), text))
   }
 
-  it('a formatted duration parses to the same value', () => {
-    fc.assert(
+  it('a formatted duration parses to the same value', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: -(10 ** 15), max: 10 ** 15 }), (microseconds) => {
         const milliseconds = microseconds / 1000
         assert.ok(Math.abs(parseDuration(formatDuration(milliseconds)) - milliseconds) < 1e-3)
@@ -73,8 +73,8 @@ describe('durations', () => {
     )
   })
 
-  it('any text is read or refused, and nothing else happens', () => {
-    fc.assert(
+  it('any text is read or refused, and nothing else happens', async () => {
+    await fc.assert(
       fc.property(fc.oneof(fc.string(), fc.stringMatching(/^[-+]?([0-9.]{0,3}(h|m|s|x)?){0,3}$/)), (text) => {
         try {
           assert.ok(Number.isFinite(parseDuration(text)))

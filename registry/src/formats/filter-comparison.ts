@@ -4,14 +4,7 @@ import { BadPattern, compilePattern, type Effort, effortMax, type Pattern, Patte
 
 /** Named as in Consul's messages; `contains` is `In` with its operands swapped. */
 export type FilterOperator =
-  | 'Equal'
-  | 'Not Equal'
-  | 'In'
-  | 'Not In'
-  | 'Is Empty'
-  | 'Is Not Empty'
-  | 'Matches'
-  | 'Not Matches'
+  'Equal' | 'Not Equal' | 'In' | 'Not In' | 'Is Empty' | 'Is Not Empty' | 'Matches' | 'Not Matches'
 
 export type FilterSchema =
   | 'text'

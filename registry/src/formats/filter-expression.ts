@@ -107,7 +107,7 @@ class Parser {
   /** One or more matches of the rule, separated by the word. */
   #joined<T>(word: string, rule: () => T | undefined): T[] | undefined {
     const all: T[] = []
-    for (let next = this.#attempt(rule); next !== undefined; ) {
+    for (let next = this.#attempt(rule); next !== undefined;) {
       all.push(next)
       next = this.#attempt(() => (this.#blank() && this.#literal(word) && this.#blank() ? rule() : undefined))
     }

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { parseRfc3339, rfc3339Time } from './go-time.ts'
 
 describe('moments', () => {
@@ -31,8 +31,8 @@ describe('moments', () => {
     }
   })
 
-  it('are those of the calendar, whenever', () => {
-    fc.assert(
+  it('are those of the calendar, whenever', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: -2_000_000_000_000, max: 250_000_000_000_000 }), (wall) => {
         assert.equal(rfc3339Time(wall), new Date(wall).toISOString().replace(/\.\d+Z$/, 'Z'))
       }),

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { byEffort } from '../../../test/effort.ts'
 import { BadPattern, compileCaptures, compilePattern, PatternTooCostly } from './pattern.ts'
 
@@ -28,7 +28,7 @@ describe('patterns', () => {
     }
   })
 
-  it('match what JavaScript finds where both mean the same', () => {
+  it('match what JavaScript finds where both mean the same', async () => {
     const piece = fc.constantFrom(
       'a',
       'b',
@@ -49,7 +49,7 @@ describe('patterns', () => {
     const sequence = fc.array(atom, { maxLength: 6 }).map((parts) => parts.join(''))
     const pattern = fc.array(sequence, { minLength: 1, maxLength: 3 }).map((options) => options.join('|'))
     const subject = fc.string({ unit: fc.constantFrom('a', 'b', 'c', ' ', 'é'), maxLength: 12 })
-    fc.assert(
+    await fc.assert(
       fc.property(pattern, subject, (source, text) => {
         assert.equal(compilePattern(source).matches(text), new RegExp(source, 'u').test(text))
       }),
@@ -67,9 +67,9 @@ describe('patterns', () => {
     assert.deepEqual(matched('[^[:]'), ['a', '\\'])
   })
 
-  it('are read or refused, whatever they are', () => {
+  it('are read or refused, whatever they are', async () => {
     const piece = fc.constantFrom(...'()[]{}*+?|^$.\\-,:=!<>Ppimsaz019xQE ', '[:', ':]', '(?', '\\x{', '\\p{', '😀')
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(piece, { maxLength: 20 }), fc.string({ maxLength: 20 }), (pieces, text) => {
         try {
           compilePattern(pieces.join('')).matches(text)
@@ -94,7 +94,7 @@ describe('patterns', () => {
     }
   })
 
-  it('find the part that JavaScript finds, and what is in their groups', () => {
+  it('find the part that JavaScript finds, and what is in their groups', async () => {
     const piece = fc.constantFrom(
       'a',
       'b',
@@ -118,7 +118,7 @@ describe('patterns', () => {
       .map(([what, often]) => (/^(\^|\$|\\b|\(b\*\)|\(a\(c\)\?\))$/.test(what) ? what : what + often))
     const pattern = fc.array(fc.oneof(counted, many), { maxLength: 6 }).map((parts) => parts.join(''))
     const subject = fc.string({ unit: fc.constantFrom('a', 'b', 'c', ' ', 'é'), maxLength: 12 })
-    fc.assert(
+    await fc.assert(
       fc.property(pattern, subject, (source, text) => {
         const expected = new RegExp(source, 'u').exec(text)
         assert.deepEqual(

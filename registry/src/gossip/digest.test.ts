@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { assertMentions } from '../../../test/mentions.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
 import { Pool } from '../../test/gossip/pool.ts'
@@ -18,14 +18,14 @@ function digestOf(change: Partial<typeof member> = {}, standing: Standing = 'ali
 }
 
 describe('the digest of a table', () => {
-  it('depends on the contents of the table, and not on the order of the changes', () => {
+  it('depends on the contents of the table, and not on the order of the changes', async () => {
     const change = fc.record({
       name: fc.constantFrom('a', 'b', 'c', 'd'),
       incarnation: fc.nat(3),
       standing: fc.constantFrom<Standing>('alive', 'suspect', 'failed', 'left', 'pruned'),
       remove: fc.boolean(),
     })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(change, { maxLength: 20 }), (changes) => {
         const members = new Members()
         for (const { name, incarnation, standing, remove } of changes) {

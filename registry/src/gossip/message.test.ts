@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { matchSnapshot } from '../../../test/snapshot.ts'
 import { addressOf, alive, Wire } from '../../test/gossip/wire.ts'
 import type { Coordinate, UserEvent } from '../model.ts'
@@ -117,8 +117,8 @@ function extended(bytes: Uint8Array, begin: number, more: Uint8Array): Uint8Arra
 }
 
 describe('gossip messages', () => {
-  it('arrive as they were sent, several in a packet', () => {
-    fc.assert(
+  it('arrive as they were sent, several in a packet', async () => {
+    await fc.assert(
       fc.property(fc.array(message, { maxLength: 5 }), (messages) => {
         assert.deepEqual(decodePacket(packet(messages.map(encodeMessage))), messages)
       }),
@@ -126,9 +126,9 @@ describe('gossip messages', () => {
     )
   })
 
-  it('of a kind that only a later release knows are skipped, and those around them understood', () => {
+  it('of a kind that only a later release knows are skipped, and those around them understood', async () => {
     const later = fc.tuple(fc.integer({ min: 64, max: 255 }), fc.uint8Array({ maxLength: 100 }))
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(message, { maxLength: 3 }), later, fc.nat(3), (messages, [kind, fields], place) => {
         const parts = messages.map(encodeMessage)
         parts.splice(Math.min(place, parts.length), 0, raw(kind, [...fields]))
@@ -138,9 +138,9 @@ describe('gossip messages', () => {
     )
   })
 
-  it('with fields that only a later release knows are understood as far as we know them', () => {
+  it('with fields that only a later release knows are understood as far as we know them', async () => {
     const more = fc.uint8Array({ minLength: 1, maxLength: 200 })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(message, { minLength: 1, maxLength: 3 }), more, (messages, bytes) => {
         const parts = messages.map((message) => extended(encodeMessage(message), 1, bytes))
         assert.deepEqual(decodePacket(packet(parts)), messages)
@@ -162,8 +162,8 @@ describe('gossip messages', () => {
     assert.throws(() => decodePacket(sealed(raw(2, [5, 1, 98, 100]))), Malformed)
   })
 
-  it('so are records of a state', () => {
-    fc.assert(
+  it('so are records of a state', async () => {
+    await fc.assert(
       fc.property(record, record, fc.uint8Array({ minLength: 1, maxLength: 200 }), (first, second, more) => {
         const state = (records: StateRecord[]): Message => {
           return { type: 'state', sequence: 1, reply: false, more: false, from: 'b', records }
@@ -253,10 +253,10 @@ describe('gossip messages', () => {
     assert.throws(() => decodePacket(sealed(raw(9, [1, 0, 1, 98, 0x9f, 0x8d, 6]))), Malformed)
   })
 
-  it('whatever bytes arrive, receiving never throws and is at most a warning', () => {
+  it('whatever bytes arrive, receiving never throws and is at most a warning', async () => {
     const wire = new Wire()
     wire.meet('b', 'c')
-    fc.assert(
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 200 }), fc.boolean(), fc.boolean(), (bytes, seal, frame) => {
         wire.gossip.receive(seal ? sealed(bytes) : bytes, wire.now, frame ? 'connection' : undefined)
         wire.run(100)
@@ -265,10 +265,10 @@ describe('gossip messages', () => {
     )
   })
 
-  it('whatever becomes of good messages on the way, receiving never throws', () => {
+  it('whatever becomes of good messages on the way, receiving never throws', async () => {
     const wire = new Wire()
     const change = object({ at: fc.nat(), value: fc.nat(255), cut: fc.boolean() })
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(message, { minLength: 1, maxLength: 3 }),
         fc.array(change, { maxLength: 4 }),

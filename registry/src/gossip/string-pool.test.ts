@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { StringPool } from './string-pool.ts'
 
 const encode = (text: string) => new TextEncoder().encode(text)
 
 describe('the string pool', () => {
-  it('returns the string of the bytes, whatever else is in the pool', () => {
+  it('returns the string of the bytes, whatever else is in the pool', async () => {
     const strings = new StringPool(4)
-    fc.assert(
+    await fc.assert(
       fc.property(fc.string({ maxLength: 80, unit: 'grapheme' }), fc.nat(5), (text, begin) => {
         const bytes = encode('-'.repeat(begin) + text)
         const found = strings.intern(bytes, begin, bytes.length)

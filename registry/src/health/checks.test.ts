@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { defaultCheckId, notAnsweredYetOutput } from '../api/container-meta.ts'
 import { Random } from '../io/random.ts'
 import type { CheckStatus } from '../model.ts'
@@ -420,7 +420,7 @@ describe('checks', () => {
     })
   })
 
-  it('never two probes of a check at once, never a change unreported, whatever happens', () => {
+  it('never two probes of a check at once, never a change unreported, whatever happens', async () => {
     const step = fc.oneof(
       fc.record({ kind: fc.constant('set' as const), id: fc.constantFrom('a', 'b'), notes: fc.constantFrom('1', '2') }),
       fc.record({ kind: fc.constant('remove' as const), id: fc.constantFrom('a', 'b') }),
@@ -431,7 +431,7 @@ describe('checks', () => {
       }),
       fc.record({ kind: fc.constant('stall' as const), by: fc.integer({ min: 0, max: 5_000 }) }),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), fc.nat(), (steps, seed) => {
         const checks = new Checks(new Random(seed))
         const known = new Map<string, string>()

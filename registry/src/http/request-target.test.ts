@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { SingleNode } from '../../test/api/single-node.ts'
 import { encodedPath, parsePath } from './request-target.ts'
 
@@ -53,8 +53,8 @@ describe('request targets', () => {
     })
   }
 
-  it('of clean paths survive encoding and decoding', () => {
-    fc.assert(
+  it('of clean paths survive encoding and decoding', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.string({ unit: 'grapheme', minLength: 1, maxLength: 8 }), { minLength: 1 }), (parts) => {
         const path = `/${parts.join('/')}`
         const read = parsePath(encodedPath(path))

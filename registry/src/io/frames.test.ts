@@ -13,7 +13,7 @@ describe('frames', () => {
     for (let run = 0; run < 50; run++) {
       const joiner = new FrameDecoder()
       const received: Uint8Array[] = []
-      for (let at = 0; at < stream.length; ) {
+      for (let at = 0; at < stream.length;) {
         const length = run === 0 ? 1 : random.between(1, 700)
         received.push(...joiner.push(stream.subarray(at, at + length)))
         at += length

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { randomBytes, randomFillSync } from 'node:crypto'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { aesGcm } from './node-cipher.ts'
 
 const hex = (text: string) => Uint8Array.from(Buffer.from(text.replaceAll(/\s/g, ''), 'hex'))
@@ -45,8 +45,8 @@ describe('the cipher', () => {
     })
   }
 
-  it('opens what it sealed, and 28 bytes are all it adds', () => {
-    fc.assert(
+  it('opens what it sealed, and 28 bytes are all it adds', async () => {
+    await fc.assert(
       fc.property(
         fc.uint8Array({ maxLength: 3000 }),
         fc.uint8Array({ maxLength: 40 }),

@@ -107,7 +107,7 @@ class ResponseReader {
 
   /** A line without its end; undefined when the connection closed first. */
   async line(): Promise<string | undefined> {
-    for (let from = 0; ; ) {
+    for (let from = 0; ;) {
       const end = this.#rest.indexOf('\n', from)
       if (end >= 0) {
         const line = this.#rest.toString('utf8', 0, end)
@@ -122,7 +122,7 @@ class ResponseReader {
 
   /** This many bytes, or fewer when the connection closes. */
   async *bytes(length: number): AsyncGenerator<Uint8Array> {
-    for (let left = length; left > 0; ) {
+    for (let left = length; left > 0;) {
       if (this.#rest.length === 0 && !(await this.#more())) return
       const piece = this.#rest.subarray(0, left)
       this.#rest = this.#rest.subarray(piece.length)

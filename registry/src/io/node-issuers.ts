@@ -29,7 +29,7 @@ export function nodeIssuers(lookup?: LookupFunction, timeout: Millis = timeoutDe
       // Node would derive a public key from a private one, which any token with `acl:read` could then read.
       if (pem.includes('PRIVATE KEY')) return undefined
       try {
-        return createPublicKey(pem).export({ format: 'jwk' })
+        return { ...createPublicKey(pem).export({ format: 'jwk' }) }
       } catch {
         return undefined
       }

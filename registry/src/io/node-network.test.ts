@@ -157,7 +157,7 @@ describe('the real network', () => {
     // In a thread of its own, which continues while this one is blocked: reports each ping, and answers a little later.
     const answering = new Worker(
       `const { parentPort } = require('node:worker_threads')
-       const server = require('node:net').createServer((socket) => socket.on('data', (bytes) => {
+       const server = require('node:net').createServer((socket) => socket.on('data', (bytes: Buffer) => {
          if (bytes.readUInt32BE(bytes.length - 4) !== 0) return
          parentPort.postMessage('asked')
          setTimeout(() => socket.write(Buffer.alloc(4)), 20)
@@ -291,7 +291,7 @@ describe('the real network', () => {
     socket.write(Buffer.alloc(asked * frameHeader(Buffer.alloc(0)).length))
     socket.write(Buffer.concat([frameHeader(Buffer.from('last')), Buffer.from('last')]))
     let answered = Buffer.alloc(0)
-    socket.on('data', (bytes) => {
+    socket.on('data', (bytes: Buffer) => {
       answered = Buffer.concat([answered, bytes])
     })
     socket.resume()

@@ -456,7 +456,7 @@ export class NodeNetwork implements Network {
 
   #read(channel: Channel, socket: Socket, receive: (frame: Uint8Array) => void): FrameDecoder {
     const joiner = new FrameDecoder()
-    socket.on('data', (bytes) => {
+    socket.on('data', (bytes: Buffer) => {
       let frames: Uint8Array[]
       try {
         frames = joiner.push(bytes)

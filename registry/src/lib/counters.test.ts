@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { Histogram, Summary } from './counters.ts'
 
 const spreadOf = (values: readonly number[]) => {
@@ -20,9 +20,9 @@ describe('a tally', () => {
     assert.ok(Number.isNaN(new Histogram().quantile(0.5)))
   })
 
-  it('any quantile is within 6.3 % of the value that stands there', () => {
+  it('any quantile is within 6.3 % of the value that stands there', async () => {
     const value = fc.double({ min: 0.001, max: 1e9, noNaN: true })
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(value, { minLength: 1, maxLength: 200 }),
         fc.integer({ min: 1, max: 100 }),

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { matchSnapshot } from '../../../test/snapshot.ts'
 import {
   decodeConfiguration,
@@ -86,8 +86,8 @@ function plain<T>(value: T): T {
 }
 
 describe('the codec', () => {
-  it('brings every message back as it was', () => {
-    fc.assert(
+  it('brings every message back as it was', async () => {
+    await fc.assert(
       fc.property(text, message, (from, sent) => {
         const received = decodeMessage(encodeMessage(from, sent))
         assert.deepEqual(plain(received), plain({ from, message: sent }))
@@ -101,8 +101,8 @@ describe('the codec', () => {
     assert.deepEqual(decodeMessage(bytes).message, { type: 'appendReply', ...fields, round: 37 })
   })
 
-  it('brings entries, hard states, configurations and snapshot marks back as they were', () => {
-    fc.assert(
+  it('brings entries, hard states, configurations and snapshot marks back as they were', async () => {
+    await fc.assert(
       fc.property(number, number, contents, configuration, mark, (index, term, content, made, marked) => {
         const entry: Entry = { index, term, ...content }
         const append = { type: 'append', term, previousIndex: 0, previousTerm: 0, commit: 0, round: 0 } as const
@@ -114,8 +114,8 @@ describe('the codec', () => {
     )
   })
 
-  it('refuses every message that is cut short or too long', () => {
-    fc.assert(
+  it('refuses every message that is cut short or too long', async () => {
+    await fc.assert(
       fc.property(text, message, fc.nat(), (from, sent, cut) => {
         const whole = encodeMessage(from, sent)
         assert.throws(() => decodeMessage(whole.subarray(0, cut % whole.length)), Malformed)
@@ -124,8 +124,8 @@ describe('the codec', () => {
     )
   })
 
-  it('takes or refuses any bytes, and never fails otherwise', () => {
-    fc.assert(
+  it('takes or refuses any bytes, and never fails otherwise', async () => {
+    await fc.assert(
       fc.property(text, message, fc.array(fc.tuple(fc.nat(), fc.nat(255)), { maxLength: 4 }), (from, sent, changes) => {
         const damaged = encodeMessage(from, sent)
         for (const [at, value] of changes) damaged[at % damaged.length] = value

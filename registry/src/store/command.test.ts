@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { pack } from 'msgpackr/pack'
 import { byEffort } from '../../../test/effort.ts'
 import { anyCommand, check, coordinate, node, service } from '../../test/store/samples.ts'
@@ -15,8 +15,8 @@ import {
 } from './command.ts'
 
 describe('commands', () => {
-  it('are the same after encoding and decoding, at every level', () => {
-    fc.assert(
+  it('are the same after encoding and decoding, at every level', async () => {
+    await fc.assert(
       fc.property(anyCommand, fc.constantFrom(1, 2), (command, level) => {
         // Clones have only plain records, and arrays of bytes in place of buffers.
         const decoded = structuredClone(decodeCommand(encodeCommand(command, undefined, level)))
@@ -42,7 +42,7 @@ describe('commands', () => {
     assert.deepEqual(decoded, { type: 'kv.delete', key: 'a\ufffd' })
   })
 
-  it('read as they were sent, where that is said without reading them', () => {
+  it('read as they were sent, where that is said without reading them', async () => {
     const text = fc.string({ unit: 'binary' })
     const value = fc.uint8Array().map((bytes) => Buffer.from(bytes))
     const set = fc.record(
@@ -51,7 +51,7 @@ describe('commands', () => {
     )
     const from: LoggedCommand['from'] = ['an origin', 3, 1]
     let said = 0
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.oneof(
           anyCommand,
@@ -142,13 +142,13 @@ describe('commands', () => {
     it(`with ${what} are refused`, () => assert.throws(() => decodeCommand(pack(value)), BadRequest))
   }
 
-  it('any bytes are a command or refused, and nothing else happens', () => {
+  it('any bytes are a command or refused, and nothing else happens', async () => {
     const damaged = fc.tuple(anyCommand, fc.nat(), fc.integer({ min: 0, max: 255 })).map(([command, place, byte]) => {
       const bytes = Uint8Array.from(encodeCommand(command))
       bytes[place % bytes.length] = byte
       return bytes
     })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(fc.uint8Array(), damaged), (bytes) => {
         try {
           decodeCommand(bytes)

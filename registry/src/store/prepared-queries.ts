@@ -123,7 +123,7 @@ export class PreparedQueryTable {
     const exact = this.byName(name)
     if (exact !== undefined || this.#templates.size === 0) return exact
     const wanted = nameKey(name)
-    for (let prefix = wanted; ; ) {
+    for (let prefix = wanted; ;) {
       // Every prefix of the name sorts at or before it, the longest one last.
       const found = this.#templates.atOrBefore(prefix)
       if (found === undefined) return undefined

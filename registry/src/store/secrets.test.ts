@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { hash } from 'node:crypto'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { aclToken, anyLog, bytesOf, Log, preparedQuery } from '../../test/store/samples.ts'
 import { secretHash } from '../acl/secret-hash.ts'
 import { newestFormat } from '../format-versions.ts'
@@ -12,9 +12,9 @@ const sha256 = (text: string) => hash('sha256', text)
 const hashOf = (secret: string) => secretHash(sha256, secret)
 
 describe('a store without secrets', () => {
-  it('goes on like that of a server, from the log or from a snapshot, and never has one', () => {
+  it('goes on like that of a server, from the log or from a snapshot, and never has one', async () => {
     let sent = 0
-    fc.assert(
+    await fc.assert(
       fc.property(anyLog, fc.nat({ max: 60 }), (commands, joinsAt) => {
         const server = new Log()
         const observer = new Store()

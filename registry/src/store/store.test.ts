@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { byEffort } from '../../../test/effort.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
 import {
@@ -91,8 +91,8 @@ describe('store', () => {
     }
     const commands = anyLog
 
-    it('an answer that changes moves its index to that of the command, and its watcher is woken once', () => {
-      fc.assert(
+    it('an answer that changes moves its index to that of the command, and its watcher is woken once', async () => {
+      await fc.assert(
         fc.property(commands, (sequence) => {
           follow(sequence, (seen) => {
             if (!seen.changed) return
@@ -105,8 +105,8 @@ describe('store', () => {
       )
     })
 
-    it('an index that moves wakes its watcher, unless there is nothing to see', () => {
-      fc.assert(
+    it('an index that moves wakes its watcher, unless there is nothing to see', async () => {
+      await fc.assert(
         fc.property(commands, (sequence) => {
           follow(sequence, (seen) => {
             if (seen.to > seen.from && !seen.quiet) assert.equal(seen.woken, 1, seen.what)
@@ -116,8 +116,8 @@ describe('store', () => {
       )
     })
 
-    it('no watcher is woken without need', () => {
-      fc.assert(
+    it('no watcher is woken without need', async () => {
+      await fc.assert(
         fc.property(commands, (sequence) => {
           follow(sequence, (seen) => {
             if (seen.woken > 0 && !seen.shares) assert.ok(seen.changed || seen.to > seen.from, seen.what)
@@ -127,8 +127,8 @@ describe('store', () => {
       )
     })
 
-    it('an index never moves back, except that of a prefix when tombstones are reaped', () => {
-      fc.assert(
+    it('an index never moves back, except that of a prefix when tombstones are reaped', async () => {
+      await fc.assert(
         fc.property(commands, (sequence) => {
           follow(sequence, (seen) => {
             if (seen.command.type !== 'tombstones.reap') assert.ok(seen.to >= seen.from, seen.what)
@@ -139,8 +139,8 @@ describe('store', () => {
       )
     })
 
-    it('a command that is refused, or fails, changes nothing', () => {
-      fc.assert(
+    it('a command that is refused, or fails, changes nothing', async () => {
+      await fc.assert(
         fc.property(commands, (sequence) => {
           follow(sequence, (seen) => {
             if (seen.refused) assert.deepEqual([seen.changed, seen.to, seen.woken], [false, seen.from, 0], seen.what)
@@ -172,16 +172,16 @@ describe('store', () => {
       return chunks
     }
 
-    it('the same log gives the same bytes', () => {
-      fc.assert(
+    it('the same log gives the same bytes', async () => {
+      await fc.assert(
         fc.property(commands, (sequence) => {
           assert.deepEqual(bytesOf(applied(sequence).store.snapshot()), bytesOf(applied(sequence).store.snapshot()))
         }),
       )
     })
 
-    it('a restored store answers the same and gives the same bytes, however they were cut on their way', () => {
-      fc.assert(
+    it('a restored store answers the same and gives the same bytes, however they were cut on their way', async () => {
+      await fc.assert(
         fc.property(commands, fc.array(fc.integer({ min: 1, max: 300 }), { maxLength: 5 }), (sequence, lengths) => {
           const { store } = applied(sequence)
           const bytes = bytesOf(store.snapshot())
@@ -196,8 +196,8 @@ describe('store', () => {
       )
     })
 
-    it('a replica that began from a snapshot goes on like one that saw every command', () => {
-      fc.assert(
+    it('a replica that began from a snapshot goes on like one that saw every command', async () => {
+      await fc.assert(
         fc.property(commands, commands, (before, after) => {
           const whole = applied([...before, ...after])
           const first = applied(before)
@@ -210,8 +210,8 @@ describe('store', () => {
       )
     })
 
-    it('a snapshot is of the state when it was asked for, however slowly it is read', () => {
-      fc.assert(
+    it('a snapshot is of the state when it was asked for, however slowly it is read', async () => {
+      await fc.assert(
         fc.property(commands, commands, (before, after) => {
           const log = applied(before)
           const expected = bytesOf(log.store.snapshot())
@@ -282,8 +282,8 @@ describe('store', () => {
       assert.equal(other.kv('a').value, undefined)
     })
 
-    it('commands survive their encoding', () => {
-      fc.assert(
+    it('commands survive their encoding', async () => {
+      await fc.assert(
         fc.property(fc.oneof(kvCommand, catalogCommand), (command) => {
           const one = new Log()
           const two = new Log()

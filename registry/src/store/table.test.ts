@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { byEffort } from '../../../test/effort.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
 import { byBytes, caseFolded, sortKey, Table } from './table.ts'
@@ -13,9 +13,9 @@ function tableOf(keys: string[], rows: number[]): Table<number> {
 describe('order keys', () => {
   const text = fc.string({ unit: 'binary' })
 
-  it('order as the bytes of UTF-8 do', () => {
+  it('order as the bytes of UTF-8 do', async () => {
     const near = fc.string({ unit: fc.constantFrom('a', 'é', '\ud7ff', '\ue000', '\uffff', '\u{10000}', '\u{10ffff}') })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(text, near), fc.oneof(text, near), (a, b) => {
         assert.equal(byBytes(a, b), Math.sign(Buffer.compare(Buffer.from(a), Buffer.from(b))))
       }),
@@ -23,8 +23,8 @@ describe('order keys', () => {
     )
   })
 
-  it('keep prefixes prefixes', () => {
-    fc.assert(fc.property(text, text, (a, b) => assert.ok(sortKey(a + b).startsWith(sortKey(a)))))
+  it('keep prefixes prefixes', async () => {
+    await fc.assert(fc.property(text, text, (a, b) => assert.ok(sortKey(a + b).startsWith(sortKey(a)))))
   })
 
   it('names fold in ASCII only', () => {
@@ -77,8 +77,8 @@ describe('tables', () => {
     fc.record({ kind: fc.constant('rebuild' as const) }),
   )
 
-  it('hold what a plain map holds, and clones what it held then, whatever happens to either', () => {
-    fc.assert(
+  it('hold what a plain map holds, and clones what it held then, whatever happens to either', async () => {
+    await fc.assert(
       fc.property(fc.boolean(), fc.array(step, { maxLength: 12 }), (filled, steps) => {
         const model = new Map<string, number>()
         if (filled) for (let place = 0; place < many; place++) model.set(key(place), 0)

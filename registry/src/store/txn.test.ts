@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { assertMentions } from '../../../test/mentions.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
 import { assertSizes, bytesOf, check, Log, node, service, txnCommand } from '../../test/store/samples.ts'
@@ -30,10 +30,10 @@ describe('transactions', () => {
   const whatOf = ({ errors }: Applied): [number, string][] | undefined =>
     errors?.map(({ operation, what }) => [operation, what])
 
-  it('do what their operations do one by one, or nothing, as a plain model does', () => {
+  it('do what their operations do one by one, or nothing, as a plain model does', async () => {
     let succeeded = 0
     let failed = 0
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(txnCommand, { maxLength: 20 }), (commands) => {
         const own = new Log()
         const model = new TxnModel()
@@ -74,9 +74,9 @@ describe('transactions', () => {
     assert.ok(succeeded > 500 && failed > 500, `${succeeded} succeeded, ${failed} failed`)
   })
 
-  it('that fail leave not a byte behind but the index, and those after them find everything in its place', () => {
+  it('that fail leave not a byte behind but the index, and those after them find everything in its place', async () => {
     const failing: Operation = { type: 'kv.get', key: 'never' }
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(txnCommand, { maxLength: 12 }), (commands) => {
         const plain = new Store()
         const disturbed = new Store()

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { Watchers } from './watchers.ts'
 
 describe('watchers', () => {
@@ -90,9 +90,9 @@ describe('watchers', () => {
     assert.deepEqual(woken, ['first', 'first', 'second'])
   })
 
-  it('leave nothing behind when they end', () => {
+  it('leave nothing behind when they end', async () => {
     const text = fc.string({ unit: fc.constantFrom('a', 'b', '/'), maxLength: 4 })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(text), fc.array(text), (prefixes, keys) => {
         const watchers = new Watchers()
         const counts = new Map<string, number>()

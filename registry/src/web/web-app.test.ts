@@ -112,7 +112,7 @@ describe('the web page', () => {
     register(node, 'first')
     const version = /data-version="(\w+)"/.exec(await (await request('')).text())?.[1]
     const stream = await request(`live?${new URLSearchParams({ page: `${version} ` })}`)
-    const reader = (stream.body as ReadableStream<Uint8Array>).pipeThrough(new TextDecoderStream()).getReader()
+    const reader = (stream.body as ReadableStream<NodeJS.BufferSource>).pipeThrough(new TextDecoderStream()).getReader()
     const read = async () => {
       const { value = '' } = await reader.read()
       const [, event, data = ''] = /^event: (\w+)\ndata: (.*)\n/.exec(value) ?? []

@@ -46,7 +46,7 @@ export class RpcNetwork {
   /** Advances the clock tick by tick, and lets promises settle after each. */
   async pass(time: Millis): Promise<void> {
     await settle()
-    for (const until = this.now + time; this.now < until; ) {
+    for (const until = this.now + time; this.now < until;) {
       this.now += Math.min(100, until - this.now)
       for (const { deadlines } of this.#endpoints.values()) deadlines.tick(this.now)
       await settle()
@@ -61,7 +61,7 @@ export class RpcNetwork {
       over = true
     }
     promise.then(done, done)
-    for (await settle(); !over && this.now - began < limit; ) await this.pass(100)
+    for (await settle(); !over && this.now - began < limit;) await this.pass(100)
     return this.now - began
   }
 

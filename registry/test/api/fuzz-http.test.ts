@@ -61,7 +61,7 @@ describe('HTTP over sockets', () => {
     const statuses = new Map<number, number>()
     const accidents = new Map<string, string>()
     let requests = 0
-    for (let done = 0; done < connections; ) {
+    for (let done = 0; done < connections;) {
       const node = new SingleNode()
       const listening = await serve(node.dispatcher, { host: '127.0.0.1', port: 0 })
       const soup = new HttpFuzzer(random, node)
@@ -114,7 +114,7 @@ function answersTo(
       reject(new Error(`no end to ${JSON.stringify(sent.bytes.toString('latin1').slice(0, 2000))}`))
       socket.destroy()
     }, 15_000)
-    socket.on('data', (chunk) => chunks.push(chunk))
+    socket.on('data', (chunk: Buffer) => chunks.push(chunk))
     socket.on('error', () => {
       failed = true
     })

@@ -1,6 +1,6 @@
 /** Every request gets a valid answer, without internal errors in the log and without unhandled rejections. */
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { requestFor, SingleNode } from './single-node.ts'
 
 const methods = fc.constantFrom('GET', 'PUT', 'DELETE', 'POST', 'HEAD', 'OPTIONS', 'PATCH')
@@ -169,7 +169,7 @@ describe('whatever is asked', () => {
     const path = fc.tuple(fc.constantFrom(...endpoints), noise).map((parts) => parts.join(''))
     const query = fc.array(parameter, { maxLength: 4 }).map((all) => (all.length > 0 ? `?${all.join('&')}` : ''))
     await fc.assert(
-      fc.asyncProperty(methods, path, query, (method, at, asked) => answersWell(node, method, at + asked, 'x')),
+      fc.property(methods, path, query, (method, at, asked) => answersWell(node, method, at + asked, 'x')),
       { numRuns: 1500 },
     )
     assert.deepEqual(
@@ -189,7 +189,7 @@ describe('whatever is asked', () => {
       '/v1/coordinate/update',
     )
     await fc.assert(
-      fc.asyncProperty(path, body, (at, sent) => answersWell(node, 'PUT', at, sent)),
+      fc.property(path, body, (at, sent) => answersWell(node, 'PUT', at, sent)),
       { numRuns: 1500 },
     )
     assert.deepEqual(

@@ -244,7 +244,7 @@ export function replies(bytes: Buffer, heads: readonly boolean[]): Reply[] {
 /** A chunked body (RFC 9112 §7.1). @throws Error when its end is missing */
 function joinedChunks(bytes: Buffer): { body: Buffer; end: number } {
   const chunks: Buffer[] = []
-  for (let at = 0; ; ) {
+  for (let at = 0; ;) {
     const line = bytes.indexOf('\r\n', at)
     const length = Number.parseInt(bytes.toString('latin1', at, line), 16)
     const end = line + 2 + length

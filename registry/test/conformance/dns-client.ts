@@ -60,7 +60,7 @@ function exchange({ host, port }: Address, packet: Uint8Array, transport: Transp
     let received = Buffer.alloc(0)
     socket.on('error', failed)
     socket.on('end', () => failed(new Error('the connection ended without an answer')))
-    socket.on('data', (bytes) => {
+    socket.on('data', (bytes: Buffer) => {
       received = Buffer.concat([received, bytes])
       if (received.length < 2 || received.length < 2 + received.readUInt16BE(0)) return
       done(() => resolve(received.subarray(2, 2 + received.readUInt16BE(0))))

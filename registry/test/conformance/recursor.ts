@@ -20,7 +20,7 @@ export async function recursor({ host, port }: Address): Promise<Recursor> {
     open.add(socket)
     socket.on('error', () => {})
     // An agent sends each query in one piece.
-    socket.on('data', (bytes) => {
+    socket.on('data', (bytes: Buffer) => {
       const reply = replyTo(bytes.subarray(2))
       if (reply !== undefined)
         socket.write(Buffer.concat([Buffer.from([reply.length >> 8, reply.length & 255]), reply]))

@@ -45,7 +45,7 @@ export function realMessages(seed: number): Map<number, Uint8Array[]> {
 
 function split(body: Uint8Array): Uint8Array[] {
   const messages: Uint8Array[] = []
-  for (let begin = 0; begin < body.length; ) {
+  for (let begin = 0; begin < body.length;) {
     let at = begin + 1
     let length = 0
     for (let factor = 1; ; factor *= 128) {

@@ -302,7 +302,7 @@ export class Pool {
     const last = heap.pop() as Due
     if (heap.length > 0) {
       heap[0] = last
-      for (let parent = 0; ; ) {
+      for (let parent = 0; ;) {
         let least = parent
         for (const child of [2 * parent + 1, 2 * parent + 2]) {
           if (child < heap.length && before(heap[child] as Due, heap[least] as Due)) least = child

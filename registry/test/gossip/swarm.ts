@@ -97,7 +97,7 @@ export class Swarm {
 
   /** Advances the time. */
   run(span: Millis): void {
-    for (const until = this.now + span; this.now < until; ) {
+    for (const until = this.now + span; this.now < until;) {
       this.now++
       const due = this.#due[this.now & (horizon - 1)] as Delivery[]
       // No delivery is due at once, so the list does not grow during the loop.

@@ -60,7 +60,7 @@ export class Wire {
   /** Advances the time in ticks, and returns all messages. */
   run(span: Millis): SentMessage[] {
     const sent = this.sent()
-    for (const until = this.now + span; this.now < until; ) {
+    for (const until = this.now + span; this.now < until;) {
       this.now += Math.min(100, until - this.now)
       this.gossip.tick(this.now)
       sent.push(...this.sent())

@@ -1,7 +1,7 @@
 /** Random calls about services and checks of the agent that is asked. */
 import { once } from 'node:events'
 import { type AddressInfo, createServer } from 'node:net'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { get, type Made, oneOf, perhaps, put, query } from './words.ts'
 
 /** Each service has checks of its own: one that another has is refused by ours. */

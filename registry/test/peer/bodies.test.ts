@@ -3,7 +3,7 @@
  * the same words, and show the same afterwards, character by character. `RUNS=5000` makes it longer.
  */
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { SingleNode } from '../api/single-node.ts'
 import { formerText } from '../conformance/later/later-answers.ts'
 import { consulBinary, PeerConsul } from './consul.ts'
@@ -124,35 +124,31 @@ describe('bodies, beside a real Consul', () => {
 
   it('a service registered with an agent', async () => {
     const counts = { taken: 0, refused: 0 }
+    const deregister = async () => {
+      const all = await both('GET', '/v1/agent/services')
+      const ids = new Set(all.flatMap((each) => Object.keys(JSON.parse(each.text))))
+      for (const id of ids) await both('PUT', `/v1/agent/service/deregister/${encodeURIComponent(id)}`)
+    }
     await fc.assert(
-      fc
-        .asyncProperty(service, async (given) => {
-          const status = await same('PUT', '/v1/agent/service/register', JSON.stringify(given))
-          if (status === 200) counts.taken++
-          else if (status > 0) counts.refused++
-          for (const path of status === 200 ? ['/v1/agent/services', '/v1/agent/checks'] : []) await same('GET', path)
-        })
-        .afterEach(async () => {
-          const all = await both('GET', '/v1/agent/services')
-          const ids = new Set(all.flatMap((each) => Object.keys(JSON.parse(each.text))))
-          for (const id of ids) await both('PUT', `/v1/agent/service/deregister/${encodeURIComponent(id)}`)
-        }),
-      { numRuns: runs },
+      fc.property(service, async (given) => {
+        const status = await same('PUT', '/v1/agent/service/register', JSON.stringify(given))
+        if (status === 200) counts.taken++
+        else if (status > 0) counts.refused++
+        for (const path of status === 200 ? ['/v1/agent/services', '/v1/agent/checks'] : []) await same('GET', path)
+      }),
+      { numRuns: runs, plugins: [fc.afterEach(deregister)] },
     )
     assert.ok(counts.taken > runs / 20 && counts.refused > runs / 20, JSON.stringify(counts))
   })
 
   it('a node, a service and a check in the catalog', async () => {
+    const deregister = async () => void (await both('PUT', '/v1/catalog/deregister', '{"Node":"other"}'))
     await fc.assert(
-      fc
-        .asyncProperty(registration, async (given) => {
-          const status = await same('PUT', '/v1/catalog/register', JSON.stringify(given))
-          if (status === 200) await same('GET', '/v1/health/service/listed')
-        })
-        .afterEach(async () => {
-          await both('PUT', '/v1/catalog/deregister', '{"Node":"other"}')
-        }),
-      { numRuns: runs },
+      fc.property(registration, async (given) => {
+        const status = await same('PUT', '/v1/catalog/register', JSON.stringify(given))
+        if (status === 200) await same('GET', '/v1/health/service/listed')
+      }),
+      { numRuns: runs, plugins: [fc.afterEach(deregister)] },
     )
   })
 })

@@ -4,7 +4,7 @@
  * `CALLS=10000 PROPERTIES=7` makes more of them, or others; `scripts/soak.sh peer` does.
  */
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { Cluster, until } from '../processes/cluster.ts'
 import { Alike, type Side } from './alike.ts'
 import { sequences } from './calls.ts'
@@ -58,7 +58,7 @@ describe('beside a real Consul', () => {
     const both = <T>(act: (ask: Ask, side: 0 | 1) => Promise<T>) => Promise.all([act(sides[0], 0), act(sides[1], 1)])
     const answers = new Map<string, number>()
     let number = 0
-    const property = fc.asyncProperty(fc.noBias(sequences(2 * usual)), async (sequence) => {
+    const property = fc.property(fc.noBias(sequences(2 * usual)), async (sequence) => {
       await both(clean)
       const prefix = `k${++number}`
       const first = await both((ask) => begin(ask, prefix))

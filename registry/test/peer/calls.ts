@@ -6,7 +6,7 @@
  * Left out is what depends on time (a lock-delay or TTL that ends meanwhile), and what differs on purpose
  * (docs/compatibility/http.md).
  */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { agentCalls } from './agent-calls.ts'
 import { catalogCalls, catalogOperation } from './catalog-calls.ts'
 import { dc, get, index, type Made, mostly, node, oneOf, perhaps, put, query, rarely, session } from './words.ts'

@@ -1,5 +1,5 @@
 /** Random calls about the catalog and health: nodes that have no agent, their services and checks. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { dc, get, index, type Made, mostly, node, oneOf, perhaps, put, query, service, written } from './words.ts'
 
 /**

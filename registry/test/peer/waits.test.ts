@@ -12,7 +12,7 @@
 import assert from 'node:assert/strict'
 import { request } from 'node:http'
 import { text } from 'node:stream/consumers'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { SingleNode, settle } from '../api/single-node.ts'
 import { consulBinary, PeerConsul } from './consul.ts'
 import { nearWrite, waitingReads } from './waits.ts'
@@ -88,7 +88,7 @@ describe('waits beside a real Consul', () => {
     const count = (what: string) => counts.set(what, (counts.get(what) ?? 0) + 1)
     let number = 0
     const sequences = fc.array(nearWrite, { minLength: 1, maxLength: 2 * usual, size: 'max' })
-    const property = fc.asyncProperty(fc.noBias(sequences), async (sequence) => {
+    const property = fc.property(fc.noBias(sequences), async (sequence) => {
       const differences: string[] = []
       while (differences.length < repetitions) {
         const difference = await firstDifference(peer!, `k${++number}`, sequence, count)

@@ -2,7 +2,7 @@
  * Reads that wait, and random writes near them, on few names of each kind. `<k>` is the top folder of a sequence; `<s>` and `<q>`
  * are the ids of the newest session and prepared query.
  */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { type Made, oneOf, perhaps, put } from './words.ts'
 
 const nodeId = '0f6d1c52-7a3e-4b8c-9d21-5e4f3a2b1c0d'

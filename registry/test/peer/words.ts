@@ -1,5 +1,5 @@
 /** The parts of random calls: references to earlier answers, and names that several kinds of calls share. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 
 export interface Made {
   method: string

@@ -269,7 +269,7 @@ describe('the command line', () => {
     }
     const { code, output } = await run(['version'], copy, { PATH: commands })
     assert.equal(code, 1)
-    assertMentions(output, 22.18, 'scripts/node.sh')
+    assertMentions(output, 'Node 26', 'scripts/node.sh')
     matchSnapshot(output)
   })
 

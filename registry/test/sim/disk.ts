@@ -39,15 +39,7 @@ interface NameChange {
 }
 
 export type DiskOperation =
-  | 'list'
-  | 'read'
-  | 'write'
-  | 'sync'
-  | 'syncFolder'
-  | 'truncate'
-  | 'rename'
-  | 'remove'
-  | 'lock'
+  'list' | 'read' | 'write' | 'sync' | 'syncFolder' | 'truncate' | 'rename' | 'remove' | 'lock'
 
 /** How the world treats an operation: it may delay it, or throw the system's error. */
 export type Turn = (operation: DiskOperation, file: string) => Promise<void>

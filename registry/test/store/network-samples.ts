@@ -1,5 +1,5 @@
 /** Commands for the table of network peers. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { TunnelHostRequest } from '../../src/api/network-peers.ts'
 import { privateNetworkService, type ServiceDefinition } from '../../src/model.ts'
 import type { Command } from '../../src/store/command.ts'

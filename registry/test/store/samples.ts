@@ -1,7 +1,7 @@
 /** Building blocks of the store's tests: sample rows, arbitrary commands that often affect the same rows, and questions. */
 
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   type AclPolicyDefinition,
   type AclRoleDefinition,

@@ -40,7 +40,7 @@ export async function installPlugin({ root }: Installation): Promise<void> {
 
 export function writeLauncher(files: string, launcher: string): boolean {
   const node = [`${files}/node`]
-  // A host with another C library, such as Alpine, uses the libraries of the image.
+  // A host without libatomic, or with another C library, such as Alpine, uses the libraries of the image.
   if (!command`${node} --version`.succeeds())
     node.unshift(`${files}/${readdirSync(files).find((name) => name.startsWith('ld-'))}`, '--library-path', files)
   const program = `${files}/docker-rollcall.mjs`

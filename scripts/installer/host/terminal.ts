@@ -19,7 +19,7 @@ export function speakAs(script: string): void {
 
 /** Writes at once, so that the messages stay in order with the output of commands. */
 function write(descriptor: number, text: string): void {
-  for (let rest = Buffer.from(`${text}\n`); rest.length > 0; ) {
+  for (let rest = Buffer.from(`${text}\n`); rest.length > 0;) {
     try {
       rest = rest.subarray(writeSync(descriptor, rest))
     } catch (error) {

@@ -122,9 +122,7 @@ export type HealthGoal = 'answers' | 'votes'
 export type LockPurpose = 'upgrade' | 'reboot'
 export type LockExemption = 'no-cluster' | 'no-vote' | 'too-few' | 'too-few-voters'
 export type Turn =
-  | { state: 'needs-lock' }
-  | { state: 'needs-no-lock'; reason: LockExemption }
-  | { state: 'blocked'; obstacle: string }
+  { state: 'needs-lock' } | { state: 'needs-no-lock'; reason: LockExemption } | { state: 'blocked'; obstacle: string }
 export type SessionCreation = { ok: true; session: string } | { ok: false }
 
 /** What the cluster stores about a host. */
@@ -138,12 +136,8 @@ export interface Traces {
 }
 
 export type FoundHost =
-  | { state: 'alive' }
-  | { state: 'dead'; serverId?: string | undefined }
-  | { state: 'unknown'; members: string[] }
+  { state: 'alive' } | { state: 'dead'; serverId?: string | undefined } | { state: 'unknown'; members: string[] }
 
 /** Older agents remove everything except the tokens. */
 export type Removal =
-  | { state: 'removed' }
-  | { state: 'has-tokens'; tokens: number }
-  | { state: 'incomplete'; traces: Traces }
+  { state: 'removed' } | { state: 'has-tokens'; tokens: number } | { state: 'incomplete'; traces: Traces }

@@ -9,7 +9,7 @@ import { addresses, type HostName, names, root, until } from '../../../test/dock
 import type { Report } from '../../../test/docker/traffic-peer.ts'
 import { docker, hosts, run, withToken, writeFile } from './cluster.ts'
 
-const image = 'node:24-bookworm-slim'
+const image = 'node:26-bookworm-slim'
 const slowRounds = 'ROUND_MILLISECONDS=5000'
 const directory = '/var/local/shop'
 const services: Record<HostName, string> = { host1: 'web', host2: 'worker', host3: 'db' }

@@ -72,7 +72,7 @@ export function databaseTests(cluster: DeployCluster, chosen: readonly DatabaseN
         stop_signal: 'SIGINT',
       },
       mariadb: service('mariadb', 'sh /mariadb.sh', `${mariadb} -e "select 1"`, '/tmp', 'mariadb.sh'),
-      sqlite: service('node:24-bookworm-slim', 'sleep 1d', 'true', '/data', 'sqlite.mjs'),
+      sqlite: service('node:26-bookworm-slim', 'sleep 1d', 'true', '/data', 'sqlite.mjs'),
       redis: service(
         'rollcall/redis',
         'redis-server --dir /data --appendonly yes --appendfsync always',

@@ -140,7 +140,7 @@ export function fileTests(cluster: DeployCluster): void {
     const store = new Project(cluster, 'store')
     const inDb = (words: string) => hosts.type('host1', `docker exec store-db-1 sh -ec '${words}'`)
     const labels = { 'rollcall.backup': '1d', 'rollcall.host': 'host1' }
-    store.write('Dockerfile', 'FROM node:24-bookworm-slim\nVOLUME /rows\n')
+    store.write('Dockerfile', 'FROM node:26-bookworm-slim\nVOLUME /rows\n')
     store.write('compose.yml', { services: { db: { build: '.', init: true, command: 'sleep 1d', labels } } })
     await store.compose('up -d')
     inDb('echo orders >/rows/file')

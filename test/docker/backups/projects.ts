@@ -100,7 +100,7 @@ export function migrationTests(cluster: DeployCluster): void {
     const migrate = { ...idle, command: 'test $TAG = 1', depends_on: { db: { condition: 'service_healthy' } } }
     const web = { ...idle, depends_on: { migrate: { condition: 'service_completed_successfully' } } }
     crm.write('compose.yml', { services: { db, migrate, web }, volumes: { data: {} } })
-    crm.write('Dockerfile', 'FROM node:24-bookworm-slim\nCOPY version /\n')
+    crm.write('Dockerfile', 'FROM node:26-bookworm-slim\nCOPY version /\n')
     for (const version of ['1', '2']) {
       crm.write('version', `${version}\n`)
       await cluster.type(`docker build --tag crm:${version} crm`)

@@ -12,7 +12,7 @@ export function forwardingTests(cluster: DeployCluster): void {
   const expectedFailures: Partial<Record<HostName, string[]>> = {}
   let clients = names
   const peer = (host: HostName, ...args: string[]) => ({
-    ...{ image: 'node:24-bookworm-slim', init: true, command: ['node', '/peer.mts', ...args] },
+    ...{ image: 'node:26-bookworm-slim', init: true, command: ['node', '/peer.mts', ...args] },
     ...{ labels: { 'rollcall.host': host }, volumes: [`${root}/test/docker/deploy/forwarding-peer.ts:/peer.mts:ro`] },
   })
   const reportOf = (host: HostName): Report => JSON.parse(hosts.type(host, `docker logs -n 1 forwarding-${host}-1`))

@@ -41,7 +41,7 @@ export const healthcheck = {
 }
 
 export const program = (source: string) => ({
-  image: 'node:24-bookworm-slim',
+  image: 'node:26-bookworm-slim',
   init: true,
   entrypoint: ['node', '-e', source],
 })

@@ -12,6 +12,7 @@ import { ownershipOf, untilOwnership } from '../failover/worker.ts'
 import { siteName } from '../host-loss/entry-cluster.ts'
 import { type HostName, until } from '../hosts.ts'
 import type { LaptopCluster } from '../laptop-cluster.ts'
+import { buildReleasedBase, releasedBase } from '../released-images.ts'
 import { Project } from './project.ts'
 import { program } from './proxied-site.ts'
 
@@ -43,6 +44,10 @@ export class ReleasedUnit extends Project {
   async setUpHosts(commit: string): Promise<void> {
     const { cluster, alerts } = this
     await cluster.setUpWithAcme()
+    buildReleasedBase(cluster.hosts)
+    cluster.hosts.type('host1', `docker save -o ${cluster.folder}/released-base.tar ${releasedBase}`)
+    for (const host of ['host2', 'host3'] as const)
+      cluster.hosts.type(host, `docker load -q -i ${cluster.folder}/released-base.tar`)
     await cluster.install(recordedFile(commit, 'package.tgz'))
     await cluster.operate(cluster.httpsInit)
     await alerts.start()

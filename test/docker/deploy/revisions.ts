@@ -53,7 +53,7 @@ export function revisionTests(cluster: DeployCluster): void {
       },
     })
     site.write('compose.override.yml', { secrets: { token: { environment: 'PASSWORD' } } })
-    site.write('Dockerfile', 'FROM node:24-bookworm-slim\nCOPY build /\n')
+    site.write('Dockerfile', 'FROM node:26-bookworm-slim\nCOPY build /\n')
   })
   after(() => site.compose('down -t 0'))
 

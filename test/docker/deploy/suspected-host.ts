@@ -30,7 +30,7 @@ export function suspectedHostTests(cluster: DeployCluster): void {
   }
 
   it('is left out of the name of a service with replicas, but not of a service with one container', async () => {
-    const service = { image: 'node:24-bookworm-slim', init: true, command: ['sleep', 'infinity'] }
+    const service = { image: 'node:26-bookworm-slim', init: true, command: ['sleep', 'infinity'] }
     const worker = { ...service, deploy: { replicas: 3, placement: { max_replicas_per_node: 1 } } }
     project.write('compose.yml', { services: { worker, queue: { ...service, labels: { 'rollcall.host': 'host3' } } } })
     await project.compose('up -d')

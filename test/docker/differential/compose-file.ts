@@ -16,7 +16,7 @@ export function composeFile(project: Project, hosts?: readonly [string, string])
     const settings: ServerSettings = { service: name, networks: networksOf(service).map((each) => each.name), ports }
     const earlier = project.services.slice(0, index).map((each) => each.name)
     return {
-      image: 'node:24-bookworm-slim',
+      image: 'node:26-bookworm-slim',
       command: ['bash', '-c', read('start.sh'), 'start.sh', ...earlier],
       environment: { PROGRAM: program, SETTINGS: JSON.stringify(settings) },
       // The kernel otherwise limits the rate at which it reports closed UDP ports.

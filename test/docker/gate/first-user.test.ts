@@ -16,7 +16,7 @@ import { addresses, type HostName, Hosts, names, root, until } from '../hosts.ts
 import { startSshServer } from '../ssh-servers.ts'
 import { importTraefik } from '../traefik.ts'
 
-const baseImage = 'node:24-bookworm-slim'
+const baseImage = 'node:26-bookworm-slim'
 const networks = {
   4: { gateway: '10.0.77.1', aliases: addresses },
   6: { gateway: 'fd77::1', aliases: { host1: 'fd77::22', host2: 'fd77::16', host3: 'fd77::17' } },

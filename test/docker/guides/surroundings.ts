@@ -17,7 +17,7 @@ export async function startSurroundings(cluster: LaptopCluster): Promise<string>
   hosts.type(
     'host1',
     `set -e; docker tag rollcall/redis redis; docker rmi rollcall/redis
-    printf 'FROM node:24-bookworm-slim\\nENV VARIANT=trixie' | DOCKER_BUILDKIT=0 docker build -q -t node:24-trixie-slim -`,
+    printf 'FROM node:26-bookworm-slim\\nENV VARIANT=trixie' | DOCKER_BUILDKIT=0 docker build -q -t node:26-trixie-slim -`,
   )
   await pebble.start(addresses.host1)
   const unused = ['-http01', '-https01', '-tlsalpn01', '-defaultIPv4', '-defaultIPv6'].flatMap((flag) => [flag, ''])

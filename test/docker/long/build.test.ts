@@ -119,7 +119,7 @@ describe('docker compose up in a fresh clone, with Docker alone', () => {
     const settings = ['SERVICE_NAME=web', 'SERVICE_CHECK_TCP=true', 'SERVICE_CHECK_INTERVAL=1s'].map(
       (each) => `-e${each}`,
     )
-    const listen = ['node:24-bookworm-slim', 'node', '-e', 'http.createServer().listen(80)']
+    const listen = ['node:26-bookworm-slim', 'node', '-e', 'http.createServer().listen(80)']
     const web = engine.docker('run', '-d', '-p', '8080:80', ...settings, ...listen)
     await until(
       'the demo reaches a container',
@@ -159,8 +159,8 @@ describe('docker compose up in a fresh clone, with Docker alone', () => {
     })
     mkdirSync(join(folder, 'base'))
     copyFileSync(packages.trim(), join(folder, 'base/files.tar'))
-    writeFileSync(join(folder, 'base/Dockerfile'), 'FROM node:24-bookworm-slim\nADD files.tar /\n')
-    engine.docker('build', '-qt', 'node:24-bookworm-slim', join(folder, 'base'))
+    writeFileSync(join(folder, 'base/Dockerfile'), 'FROM node:26-bookworm-slim\nADD files.tar /\n')
+    engine.docker('build', '-qt', 'node:26-bookworm-slim', join(folder, 'base'))
     await type('.', 'scripts/release.sh', '--images', join(folder, 'release'))
     const archive = execFileSync('sha256sum', ['-c', 'SHA256SUMS'], { cwd: join(folder, 'release'), encoding: 'utf8' })
     assert.match(archive, /^rollcall-images-[\d.]+\.tar\.gz: OK\nrollcall-docker-[\d.]+\.tar: OK\n$/)

@@ -24,7 +24,7 @@ import { matchSnapshot } from '../../snapshot.ts'
 import { addresses, type HostName, Hosts, names, root, until } from '../hosts.ts'
 
 const registryAddress = `${addresses.host1}:5000`
-const base = 'node:24-bookworm-slim'
+const base = 'node:26-bookworm-slim'
 
 describe('images and files on different engines', () => {
   const lab = new Hosts('deploy-transfers', 'newest')

@@ -11,7 +11,7 @@ import { addresses, type HostName, skipAfterFailure, until } from '../hosts.ts'
 import { LaptopCluster } from '../laptop-cluster.ts'
 import { behindSwitch } from '../traefik.ts'
 
-const image = 'node:24-bookworm-slim'
+const image = 'node:26-bookworm-slim'
 const server = (text: string) => `require("http").createServer((_, response) => response.end(${text})).listen(80)`
 
 describe('a server with a site that a laptop turns into a cluster', () => {

@@ -41,7 +41,7 @@ describe('the installer on hosts in the tunnel', () => {
     await run('nas', 'join.sh --with app --with client')
     for (const host of ['172.17.0.1', 'nas.node.consul', 'vps.node.consul']) {
       const program = `fetch("http://${host}:8500/v1/status/leader").then((r) => r.text()).then(console.log)`
-      const leader = await cluster.type('nas', `docker run --rm node:24-bookworm-slim node -e '${program}'`)
+      const leader = await cluster.type('nas', `docker run --rm node:26-bookworm-slim node -e '${program}'`)
       assert.equal(leader, '"10.210.1.1:8300"')
     }
     await until('the client finds the application', async () =>

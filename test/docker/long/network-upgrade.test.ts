@@ -137,7 +137,7 @@ describe(`the private network of ${release}`, () => {
     it("and lists the project's containers with details after the data format level is raised", async () => {
       const raised = network.registry('host1', 'operator levels -raise')
       assert.equal(raised.code, 0, raised.output)
-      await untilProjectListed('node:24-bookworm-slim')
+      await untilProjectListed('node:26-bookworm-slim')
       await assertUndisturbed()
     })
 

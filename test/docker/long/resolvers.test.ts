@@ -30,7 +30,7 @@ describe('resolvers in containers', () => {
     await until('DNS knows it', () => hosts.dig('host1', 'web.service.consul').join() === '192.0.2.80')
     // As Compose does for a service of the same name: its short name wins there, and ours is still ours.
     type('docker network create own; docker network create project_default')
-    type('docker run -d --network project_default --network-alias web node:24-bookworm-slim sleep 600')
+    type('docker run -d --network project_default --network-alias web node:26-bookworm-slim sleep 600')
   })
   after(() => {
     hosts.hosts('down')
@@ -38,7 +38,7 @@ describe('resolvers in containers', () => {
 
   const lookups = {
     glibc: (name: string) =>
-      `node:24-bookworm-slim node -e 'require("dns").lookup("${name}", 4, (e, a) => console.log(e ? e.code : a))'`,
+      `node:26-bookworm-slim node -e 'require("dns").lookup("${name}", 4, (e, a) => console.log(e ? e.code : a))'`,
     musl: (name: string) => `musl-lookup /lookup ${name} || true`,
   }
   for (const network of ['bridge', 'own', 'project_default', 'host']) {
@@ -63,7 +63,7 @@ describe('resolvers in containers', () => {
     const there = (words: string) => hosts.type('host2', words)
     there(`${root}/scripts/base-image.sh`)
     there(
-      `docker run -d -p 172.17.0.1:53:53/udp -v ${root}:/rollcall:ro node:24-bookworm-slim \
+      `docker run -d -p 172.17.0.1:53:53/udp -v ${root}:/rollcall:ro node:26-bookworm-slim \
        /rollcall/registry/bin/registry agent -dev -node=inside -client=0.0.0.0 -dns-port=53`,
     )
     // From another network the port cannot be reached: without its proxy Docker keeps them apart.

@@ -167,7 +167,7 @@ describe('hosts that differ', () => {
     }
     await until('both have ended', () => faults().length === 0)
     hosts.untilVotingAndSaved()
-    const lookup = 'docker run --rm --dns 172.17.0.1 node:24-bookworm-slim getent hosts host2.node.consul'
+    const lookup = 'docker run --rm --dns 172.17.0.1 node:26-bookworm-slim getent hosts host2.node.consul'
     assert.match(type(lookup), /^10\.0\.77\.16 /)
   })
 })

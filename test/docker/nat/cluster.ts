@@ -7,7 +7,7 @@ import { type DockerMachine, Internet, publicAddresses } from './internet.ts'
 const peerProgram = `${root}/test/docker/nat/peer.ts`
 
 /** A service of a Compose file that runs peer.ts. */
-export const peerService = { image: 'node:24-bookworm-slim', init: true, entrypoint: ['node', '/peer.mts'] }
+export const peerService = { image: 'node:26-bookworm-slim', init: true, entrypoint: ['node', '/peer.mts'] }
 
 export class TunnelCluster extends Internet {
   /** The hosts that have joined. */

@@ -8,7 +8,7 @@ const receiver = `require("dgram").createSocket("udp4").on("message", (data) => 
 const sender = `const socket = require("dgram").createSocket("udp4").on("error", () => {})
   socket.connect(8125, "stats", () => { socket.send(Buffer.alloc(1472)); setInterval(() => socket.send("."), 50) })`
 
-const node = (program: string) => ({ image: 'node:24-bookworm-slim', init: true, command: ['node', '-e', program] })
+const node = (program: string) => ({ image: 'node:26-bookworm-slim', init: true, command: ['node', '-e', program] })
 const file = JSON.stringify({ services: { sender: node(sender), stats: node(receiver), other: node(receiver) } })
 const compose = (host: HostName, words: string) =>
   network.type(host, `docker compose -p store -f - ${words} <<'END'\n${file}\nEND`)

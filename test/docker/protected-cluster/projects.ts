@@ -53,7 +53,7 @@ export function projectTests(): void {
     await network.type(
       'host1',
       `docker compose -p blog -f - up -d <<'END'
-        services: { dotted: { image: node:24-bookworm-slim, init: true, command: [sleep, infinity], dns_opt: ['ndots:1'] } }
+        services: { dotted: { image: node:26-bookworm-slim, init: true, command: [sleep, infinity], dns_opt: ['ndots:1'] } }
 END`,
     )
     await until('it is named', () => linesMentioning(shown(), 'blog-dotted-1', 'host1', 'ndots').length === 1)

@@ -9,7 +9,7 @@ const application = `require("http").createServer((_, reply) => reply.end(proces
 const client = `for (;; await new Promise((next) => setTimeout(next, 20))) console.log(
   await fetch("http://front", { signal: AbortSignal.timeout(30000) }).then(async (reply) => reply.ok ? reply.text() : reply.status, String))`
 
-const node = (...words: string[]) => ({ image: 'node:24-bookworm-slim', init: true, command: ['node', ...words] })
+const node = (...words: string[]) => ({ image: 'node:26-bookworm-slim', init: true, command: ['node', ...words] })
 const configurationFile = network.script('host1', '../nginx.conf')
 const besideProxy = ['default', 'proxy']
 

@@ -3,7 +3,7 @@ scripts/host/requirements.sh refuses Docker from the snap, unless Rollcall is in
     Docker on this host is installed as a snap, which cannot start containers with no-new-privileges, but Rollcall's containers require that option. Back up your Docker volumes, because "snap remove docker" deletes them, and remove the snap. Install Docker Engine (https://docs.docker.com/engine/install/), then try again
 scripts/host/requirements.sh refuses a 32-bit Docker, whatever the kernel is, unless Rollcall is installed already:
   - |
-    Docker on this host is a 32-bit program, but Rollcall's base image, Node.js 24, requires a 64-bit system such as amd64 or arm64. Install a 64-bit operating system, such as Raspberry Pi OS (64-bit); a 64-bit kernel alone is not enough
+    Docker on this host is a 32-bit program, but Rollcall's base image, Node.js 26, requires a 64-bit system such as amd64 or arm64. Install a 64-bit operating system, such as Raspberry Pi OS (64-bit); a 64-bit kernel alone is not enough
 scripts/host/requirements.sh refuses rootless Docker, unless Rollcall is installed already:
   - |
     this is rootless Docker, but Rollcall requires a daemon that runs as root, because the agent serves DNS on the host's docker0 interface. Run "docker context use default" and unset DOCKER_HOST to use that daemon, then try again

@@ -63,7 +63,7 @@ export class Channel {
   }
 
   async *bytes(count: number): AsyncIterable<Buffer> {
-    for (let left = count; left > 0; ) {
+    for (let left = count; left > 0;) {
       await this.#fill()
       const chunk = this.#take(left)
       left -= chunk.length

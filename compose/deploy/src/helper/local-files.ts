@@ -41,7 +41,8 @@ export async function listFiles(
     const file = toBuffer(source)
     try {
       // Docker follows the links on the way to a mount's source. The container follows all other links.
-      const stats = await (mounts.some((mount) => isWithin(mount.path, path)) ? stat : lstat)(file, { bigint: true })
+      const leadsToMount = mounts.some((mount) => isWithin(mount.path, path))
+      const stats = leadsToMount ? await stat(file, { bigint: true }) : await lstat(file, { bigint: true })
       if (stats.isSymbolicLink()) {
         entries.set(path, { ...entryOf(stats), type: 'link', mode: 0o777, content: await readlink(file, 'latin1') })
       } else if (stats.isDirectory()) {

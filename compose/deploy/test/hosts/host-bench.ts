@@ -390,7 +390,7 @@ export class HostBench extends ProjectBench {
 
   /** No promise tells when the hosts have finished their work with files. */
   async #settle(): Promise<void> {
-    for (let idleTurns = 0; idleTurns < 3; ) {
+    for (let idleTurns = 0; idleTurns < 3;) {
       await new Promise(setImmediate)
       idleTurns = pendingOperations() <= this.#foreignOperations ? idleTurns + 1 : 0
     }

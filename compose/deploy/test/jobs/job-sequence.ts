@@ -77,7 +77,7 @@ class JobSequence {
     this.#write()
     await this.#up([])
     for (let round = 0; round < rounds; round++) {
-      for (let remaining = this.#pick([1, 2, 3, 4]); remaining > 0; ) {
+      for (let remaining = this.#pick([1, 2, 3, 4]); remaining > 0;) {
         const [name, , step] = this.#pick(weighted)
         if ((await step()) === false) continue
         this.counts[name] = (this.counts[name] ?? 0) + 1

@@ -221,7 +221,7 @@ export class UploadApplication {
   /** Ends with a write, and without a `yield`. */
   *#write(path: string): Generator<string, StoredFile> {
     const chunks: Buffer[] = []
-    for (let remaining = this.#pick([1, 1, 2, 3, 6]); ; ) {
+    for (let remaining = this.#pick([1, 1, 2, 3, 6]); ;) {
       // An empty write would not count as a change.
       const chunk = this.#newChunk(Math.max(this.#pick(chunkSizes), Math.min(1, chunks.length)))
       chunks.push(chunk)

@@ -29,7 +29,7 @@ export class SuspectedHosts {
 
   /** Runs until the signal fires. */
   async watch(client: Pick<Client, 'suspectedHosts'>, { signal, pause, onSuspicion }: WatchOptions): Promise<void> {
-    for (let index = 0; !signal.aborted; ) {
+    for (let index = 0; !signal.aborted;) {
       try {
         const result = await client.suspectedHosts({
           index,

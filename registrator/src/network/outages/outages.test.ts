@@ -13,7 +13,7 @@ describe('the outage of another host', () => {
     const found = ['suspected 0']
     let [outage, time]: [Outage | undefined, number] = [newOutage, 0]
     for (const [seconds, evidence] of phases)
-      for (const end = time + seconds * 1000; time < end && outage; ) {
+      for (const end = time + seconds * 1000; time < end && outage;) {
         time += outageStep
         const before: string = outage.stage
         outage = nextOutage(outage, {

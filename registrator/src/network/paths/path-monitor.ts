@@ -120,7 +120,7 @@ export class PathMonitor {
 
   async #run(peer: Peer): Promise<void> {
     const steps = peer.machine.run()
-    for (let action = steps.next().value; ; ) {
+    for (let action = steps.next().value; ;) {
       const result = await this.#perform(action, peer.entry).catch((error: Error) => this.#warn(error))
       if (this.#peers.get(peer.entry.publicKey) !== peer) return
       action = steps.next({ ...result, now: performance.now() }).value

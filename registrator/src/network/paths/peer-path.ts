@@ -119,7 +119,7 @@ export class PeerPath {
     const before = yield* this.#read()
     if (before === 0) return false
     const endpoint = this.#peer?.endpoint
-    for (let misses = 1; misses < missesMax[this.#probeCredit > 0 ? 'usual' : 'filtered']; ) {
+    for (let misses = 1; misses < missesMax[this.#probeCredit > 0 ? 'usual' : 'filtered'];) {
       this.#isReadingStale = true
       if (yield* this.#probe(repeatTimeout)) return true
       misses += this.#now - this.#probedAt > repeatTimeout + overloadDelay ? 0.25 : 1

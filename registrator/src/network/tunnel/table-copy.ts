@@ -40,7 +40,7 @@ export class TableCopy {
 
   /** Follows the local agent's copy, which needs no leader. Runs until the signal fires. */
   async watch({ signal, pause }: WatchOptions): Promise<void> {
-    for (let index = 0; !signal.aborted; ) {
+    for (let index = 0; !signal.aborted;) {
       try {
         const result = await this.#context.client.network.peers({ index, stale: true, signal })
         if (isNewer(result.index, this.#table)) await this.#accept(result, () => isNewer(result.index, this.#table))

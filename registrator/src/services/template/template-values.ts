@@ -2,14 +2,7 @@
 
 /** A Go struct is an object, a Go map is a Map; undefined is a missing key of a map. */
 export type Value =
-  | undefined
-  | null
-  | boolean
-  | number
-  | string
-  | readonly Value[]
-  | ReadonlyMap<string, Value>
-  | Struct
+  undefined | null | boolean | number | string | readonly Value[] | ReadonlyMap<string, Value> | Struct
 interface Struct {
   readonly [field: string]: Value
 }

@@ -54,7 +54,7 @@ export class HostFiles {
   async locate(hostPath: string): Promise<Place> {
     const parts = hostPath.split('/').filter(Boolean)
     let path = '/'
-    for (let links = 0; parts.length > 0; ) {
+    for (let links = 0; parts.length > 0;) {
       const next = resolve(path, parts.shift() as string)
       const mayFollow = links < linksMax && !this.#diskOf(next).isRemote
       const target = mayFollow ? await readlink(this.#root + next).catch(() => undefined) : undefined

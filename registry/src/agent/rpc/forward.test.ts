@@ -83,7 +83,7 @@ function trial(
   })
   /** Lets promises settle, then passes time in steps of a tick. */
   const pass = async (millis: number) => {
-    for (let end = now + millis; now < end; ) {
+    for (let end = now + millis; now < end;) {
       for (let turn = 0; turn < 20; turn++) await Promise.resolve()
       now += 100
       deadlines.tick(now)

@@ -72,7 +72,7 @@ function trial(answers: Record<string, Answer>, { cluster = '', seed = 7 } = {})
   observer.cluster = cluster
   const running = observer.run()
   const pass = async (millis: number) => {
-    for (let end = now + millis; now < end; ) {
+    for (let end = now + millis; now < end;) {
       for (let turn = 0; turn < 20; turn++) await Promise.resolve()
       now += 100
       deadlines.tick(now)

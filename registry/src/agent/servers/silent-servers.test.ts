@@ -33,7 +33,7 @@ function follower() {
     pools: { members: () => members, servers: () => ids.map((id) => ({ id })) } as unknown as Pools,
   })
   const run = (duration: number) => {
-    for (const end = now + duration; now < end; ) {
+    for (const end = now + duration; now < end;) {
       now += 100
       if (status.leader === '') status.lastContact += 100
       silent.tick(now)

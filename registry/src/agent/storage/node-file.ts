@@ -15,17 +15,7 @@ const formatVersion = 1
 const uuid = /^[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}$/
 
 type Field =
-  | 'format'
-  | 'id'
-  | 'members'
-  | 'hosts'
-  | 'wan'
-  | 'left'
-  | 'cluster'
-  | 'voters'
-  | 'former'
-  | 'build'
-  | 'abandoned'
+  'format' | 'id' | 'members' | 'hosts' | 'wan' | 'left' | 'cluster' | 'voters' | 'former' | 'build' | 'abandoned'
 type Loaded = Partial<Record<Field, unknown>>
 
 export type KnownHost = Pick<Member, 'name' | 'address' | 'tags'>

@@ -52,7 +52,7 @@ export class Snapshots implements SnapshotsApi {
       throw error
     }
     async function* read(): AsyncGenerator<Uint8Array> {
-      for (let at = 0; at < size; ) {
+      for (let at = 0; at < size;) {
         const piece = await disk.read(file, at, Math.min(readBytes, size - at))
         if (piece === undefined || piece.length === 0) throw new Error(`${file} is truncated at ${at} of ${size} bytes`)
         at += piece.length

@@ -11,9 +11,7 @@ export interface Candidate {
 
 /** A source of completions; `files` stands for file names, which the shell knows. */
 export type ValueSource =
-  | ((client: Client, typed: string) => Promise<readonly Candidate[]>)
-  | readonly string[]
-  | 'files'
+  ((client: Client, typed: string) => Promise<readonly Candidate[]>) | readonly string[] | 'files'
 
 const named = (values: readonly string[]): Candidate[] => [...new Set(values)].map((value) => ({ value }))
 

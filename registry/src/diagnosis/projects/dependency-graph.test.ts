@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { dependencyFinder } from './dependency-graph.ts'
 
 describe('indirect dependencies', () => {
-  it('are those of a plain breadth-first search, in the same order', () => {
+  it('are those of a plain breadth-first search, in the same order', async () => {
     const graphs = fc
       .integer({ min: 1, max: 100 })
       .chain((size) => fc.array(fc.array(fc.nat(size - 1), { maxLength: 4 }), { minLength: size, maxLength: size }))
-    fc.assert(
+    await fc.assert(
       fc.property(graphs, (direct) => {
         const find = dependencyFinder(direct)
         const sorted = direct.map((row) => row.toSorted((one, other) => one - other))

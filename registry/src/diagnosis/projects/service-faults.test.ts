@@ -1,17 +1,17 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { completed } from '../../../test/completed.ts'
 import type { ProjectService } from './project-state.ts'
 import { withFaults } from './service-faults.ts'
 
 describe('the cause of a fault', () => {
-  it('is the nearest failed dependency that has no cause itself, also with cycles', () => {
+  it('is the nearest failed dependency that has no cause itself, also with cycles', async () => {
     const service = fc.record({
       // A crash can follow from a dependency, but a lack of memory cannot.
       condition: fc.constantFrom('crashed', 'crashed', 'crashed', 'out-of-memory', 'running'),
       needs: fc.subarray([0, 1, 2, 3, 4, 5, 6, 7], { maxLength: 2 }),
     })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(service, { minLength: 8, maxLength: 8 }), (project) => {
         const reached = project.map(({ condition, needs }) => {
           const all = new Set(condition === 'crashed' ? needs : [])

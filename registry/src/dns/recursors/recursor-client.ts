@@ -105,7 +105,7 @@ const askOverStream: Ask = ({ transport, server: { host, port, relay }, packet }
   const messages = relay === undefined ? [packet] : [Buffer.from(`${transport} ${host}`), packet]
   let received: Buffer = Buffer.alloc(0)
   socket.on('connect', () => socket.write(Buffer.concat(messages.map(framed))))
-  socket.on('data', (bytes) => {
+  socket.on('data', (bytes: Buffer) => {
     received = Buffer.concat([received, bytes])
     const reply = takeMessage(received)
     if (reply === undefined) return

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { register, storeWithCatalog } from '../../../test/api/catalog-store.ts'
 import { digQuery } from '../../../test/api/dig.ts'
 import { responderOf } from '../../../test/api/dns-responder.ts'
@@ -17,7 +17,7 @@ const uncached = (store: ReturnType<typeof storeWith>, packet: Uint8Array) =>
   responderOf(store, options).respond(packet, 'udp')
 
 describe('a name that does not exist', () => {
-  it('has the answer it would have had alone, whatever was asked before', () => {
+  it('has the answer it would have had alone, whatever was asked before', async () => {
     const label = fc.constantFrom(
       'web',
       'WEB',
@@ -47,7 +47,7 @@ describe('a name that does not exist', () => {
     )
     const flags = fc.constantFrom('', ' SRV', ' +edns', ' +norec', ' TXT', ' CH')
     const question = fc.tuple(label, rest, flags, fc.integer({ min: 0, max: 65535 }))
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(question, { minLength: 2, maxLength: 30 }), (questions) => {
         const store = storeWith()
         const responder = responderOf(store, options)

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { type Registration, register, storeWithCatalog } from '../../../test/api/catalog-store.ts'
 import { digQuery, recordText } from '../../../test/api/dig.ts'
 import { responderOf } from '../../../test/api/dns-responder.ts'
@@ -43,9 +43,9 @@ const questions = [
 ]
 
 describe('a cached reply', () => {
-  it('is the same as a new one, whatever has changed in the catalog', () => {
+  it('is the same as a new one, whatever has changed in the catalog', async () => {
     const changes = fc.array(fc.oneof({ weight: 3, arbitrary: registration }, gone), { minLength: 1, maxLength: 12 })
-    fc.assert(
+    await fc.assert(
       fc.property(changes, (changes) => {
         const store = storeWithCatalog([])
         const anew = () => responderOf(store)

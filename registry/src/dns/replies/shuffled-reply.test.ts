@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { decode, encode } from '../../formats/dns/codec.ts'
 import { type Message, type Name, queryMessage, type ResourceRecord, record, types } from '../../formats/dns/message.ts'
 import { Random } from '../../io/random.ts'
@@ -29,10 +29,10 @@ function answerOf(type: 'A' | 'SRV', hosts: readonly number[], text: string, has
 const sorted = (records: readonly ResourceRecord[]) => records.map((each) => JSON.stringify(each)).toSorted()
 
 describe('an answer in another order each time', () => {
-  it('is what would have been encoded for that order', () => {
+  it('is what would have been encoded for that order', async () => {
     const hosts = fc.array(fc.integer({ min: 0, max: 20 }), { minLength: 2, maxLength: 40 })
     const limit = fc.oneof(fc.integer({ min: 1, max: 8 }), fc.constant(Number.POSITIVE_INFINITY))
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.constantFrom('A' as const, 'SRV' as const),
         hosts,

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { decode, encode } from '../../formats/dns/codec.ts'
 import { type Message, type ResourceRecord, record, types } from '../../formats/dns/message.ts'
 import { encodeToFit, type ReplyLimits } from './truncation.ts'
@@ -133,11 +133,11 @@ describe('a packet with limits', () => {
     assert.ok(plain(count + 1).length > size)
   })
 
-  it('of any size is never overfilled, and never has a record that is not in the answer', () => {
+  it('of any size is never overfilled, and never has a record that is not in the answer', async () => {
     const count = fc.integer({ min: 0, max: 60 })
     const size = fc.integer({ min: 512, max: 2000 })
     const answers = fc.oneof(fc.integer({ min: 1, max: 8 }), fc.constant(Number.POSITIVE_INFINITY))
-    fc.assert(
+    await fc.assert(
       fc.property(
         count,
         size,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import dnsPacket from 'dns-packet'
 import dns2 from 'dns2'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { formatIp } from '../../lib/ip.ts'
 import { decode, decodeQuestions, encode, replySubnet } from './codec.ts'
 import type { Edns, Message, Name, RecordData, ResourceRecord } from './message.ts'
@@ -104,24 +104,24 @@ const plain: Message = {
 }
 
 describe('DNS messages', () => {
-  it('are read back as they were written, compressed or not', () => {
-    fc.assert(
+  it('are read back as they were written, compressed or not', async () => {
+    await fc.assert(
       fc.property(messageOf(nameOf(label)), fc.boolean(), (message, compress) => {
         assert.deepEqual(decode(encode(message, compress)), message)
       }),
     )
   })
 
-  it('are never longer for being compressed', () => {
-    fc.assert(
+  it('are never longer for being compressed', async () => {
+    await fc.assert(
       fc.property(messageOf(nameOf(hostLabel)), (message) => {
         assert.ok(encode(message).length <= encode(message, false).length)
       }),
     )
   })
 
-  it('are read or refused, whatever the bytes, and what was read is written and read again the same', () => {
-    fc.assert(
+  it('are read or refused, whatever the bytes, and what was read is written and read again the same', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 300 }), (bytes) => {
         const message = decode(bytes)
         if (message !== undefined) assert.deepEqual(decode(encode(message)), message)
@@ -130,9 +130,9 @@ describe('DNS messages', () => {
     )
   })
 
-  it('are read or refused after any damage', () => {
+  it('are read or refused after any damage', async () => {
     const damage = fc.array(fc.tuple(fc.nat(), fc.integer({ min: 0, max: 255 })), { minLength: 1, maxLength: 6 })
-    fc.assert(
+    await fc.assert(
       fc.property(messageOf(nameOf(hostLabel)), damage, fc.nat(), (message, places, length) => {
         const bytes = Buffer.from(encode(message))
         for (const [place, value] of places) bytes[place % bytes.length] = value
@@ -146,8 +146,8 @@ describe('DNS messages', () => {
     )
   })
 
-  it('say the same to dns-packet', () => {
-    fc.assert(
+  it('say the same to dns-packet', async () => {
+    await fc.assert(
       fc.property(messageOf(nameOf(hostLabel)), fc.boolean(), (message, compress) => {
         const read = dnsPacket.decode(Buffer.from(encode({ ...message, edns: undefined, rcode: 0 }, compress)))
         assert.equal(read.id, message.id)
@@ -168,8 +168,8 @@ describe('DNS messages', () => {
     )
   })
 
-  it('of dns-packet are read as it meant them', () => {
-    fc.assert(
+  it('of dns-packet are read as it meant them', async () => {
+    await fc.assert(
       fc.property(fc.array(recordOf(nameOf(hostLabel)), { maxLength: 5 }), (records) => {
         const answers = records.map((answer) => packetAnswer(answer)) as dnsPacket.Answer[]
         const bytes = dnsPacket.encode({ type: 'response', id: 7, flags: dnsPacket.AUTHORITATIVE_ANSWER, answers })
@@ -181,8 +181,8 @@ describe('DNS messages', () => {
     )
   })
 
-  it('say the same to dns2', () => {
-    fc.assert(
+  it('say the same to dns2', async () => {
+    await fc.assert(
       fc.property(messageOf(nameOf(hostLabel)), (message) => {
         // It reads into options, which have a test of their own.
         const edns = message.edns && { ...message.edns, options: [] }

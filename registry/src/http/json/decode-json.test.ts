@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { mentioning } from '../../../../test/mentions.ts'
 import { matchSnapshot } from '../../../../test/snapshot.ts'
 import { JsonFields, parseJson } from './decode-json.ts'
@@ -82,8 +82,8 @@ describe('request bodies', () => {
     }
   })
 
-  it('are taken or refused as JSON.parse does, whatever follows', () => {
-    fc.assert(
+  it('are taken or refused as JSON.parse does, whatever follows', async () => {
+    await fc.assert(
       fc.property(fc.json(), fc.nat(), fc.string({ maxLength: 2 }), (text, at, noise) => {
         const cut = at % (text.length + 1)
         const broken = text.slice(0, cut) + noise + text.slice(cut)

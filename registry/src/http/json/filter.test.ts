@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { mentioning } from '../../../../test/mentions.ts'
 import { parseFilter } from '../../formats/filter-expression.ts'
 import { checkServiceNodeSchema, serviceNodeSchema } from './filter-selector.ts'
@@ -105,7 +105,7 @@ describe('?filter', () => {
     assert.throws(() => parseFilter(`${'not '.repeat(100)}Node == n1`, serviceNodeSchema), mentioning(64))
   })
 
-  it('answers or refuses, whatever it is given', () => {
+  it('answers or refuses, whatever it is given', async () => {
     const word = fc.constantFrom(
       'Node',
       'ServiceTags',
@@ -125,7 +125,7 @@ describe('?filter', () => {
       '.',
       ' ',
     )
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.oneof(
           fc.string(),

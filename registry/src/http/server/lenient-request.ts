@@ -37,6 +37,7 @@ export function reparsedSocket(socket: Connection, begun: Buffer): Connection {
   socket.setTimeout(0)
   const head = new HeadNormalizer()
   head.write(begun)
+  // @ts-expect-error Node accepts a pair of its own streams, but its types allow only web streams.
   const again = Duplex.from({ readable: socket.pipe(head), writable: socket })
   socket.resume()
   const { remoteAddress } = socket

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { byEffort } from '../../../../test/effort.ts'
 import { matchSnapshot } from '../../../../test/snapshot.ts'
 import { CatalogModel } from '../../../test/store/catalog-model.ts'
@@ -386,8 +386,8 @@ describe('the catalog', () => {
     }
   })
 
-  it('nothing is left of a catalog that was emptied', () => {
-    fc.assert(
+  it('nothing is left of a catalog that was emptied', async () => {
+    await fc.assert(
       fc.property(fc.array(catalogCommand, { maxLength: 30 }), (commands) => {
         const log = new Log()
         for (const command of commands) log.apply(command)
@@ -398,9 +398,9 @@ describe('the catalog', () => {
     )
   })
 
-  it('answers as plain maps do for a service with many instances, and keeps those that did not change', () => {
+  it('answers as plain maps do for a service with many instances, and keeps those that did not change', async () => {
     const hosts = Array.from({ length: 70 }, (_, at) => node(`host-${100 + at}`))
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(catalogCommand, { minLength: 1, maxLength: 20 }), (commands) => {
         const log = new Log()
         const model = new CatalogModel()
@@ -424,8 +424,8 @@ describe('the catalog', () => {
     )
   })
 
-  it('answers as plain maps do, whatever the commands', () => {
-    fc.assert(
+  it('answers as plain maps do, whatever the commands', async () => {
+    await fc.assert(
       fc.property(fc.array(catalogCommand, { maxLength: 40 }), (commands) => {
         const log = new Log()
         const model = new CatalogModel()

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { kvCommand, Log, reapCommand } from '../../../test/store/samples.ts'
 import type { KvPair } from '../../model.ts'
 
@@ -199,8 +199,8 @@ describe('keys and values', () => {
     })
   })
 
-  it('answers as a plain map does, whatever the commands', () => {
-    fc.assert(
+  it('answers as a plain map does, whatever the commands', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.oneof({ weight: 8, arbitrary: kvCommand }, reapCommand), { maxLength: 60 }),
         (commands) => {
@@ -270,10 +270,10 @@ describe('keys and values', () => {
     )
   })
 
-  it('the index under a prefix is that of all keys once all under a shorter one were removed, wherever others are', () => {
+  it('the index under a prefix is that of all keys once all under a shorter one were removed, wherever others are', async () => {
     const key = fc.string({ unit: fc.constantFrom('a', 'b', '\uffee', '\u{10000}'), maxLength: 4 })
     const what = fc.constantFrom('set' as const, 'delete' as const, 'deleteUnder' as const)
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(fc.record({ what, key }), { maxLength: 30 }),
         fc.array(key, { minLength: 5 }),

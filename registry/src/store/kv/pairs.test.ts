@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { byEffort } from '../../../../test/effort.ts'
 import { matchSnapshot } from '../../../../test/snapshot.ts'
 import type { KvPair } from '../../model.ts'
@@ -16,7 +16,7 @@ function put(pairs: Pairs, pair: KvPair): void {
 }
 
 describe('a key and its value as bytes', () => {
-  it('come back as they were, whatever they are', () => {
+  it('come back as they were, whatever they are', async () => {
     const index = fc.maxSafeNat()
     const value = fc.uint8Array({ maxLength: 300 }).map((bytes) => Buffer.from(bytes))
     const pair = fc
@@ -30,7 +30,7 @@ describe('a key and its value as bytes', () => {
       })
       .map((each) => ({ ...each, modifyIndex: Math.max(each.createIndex, each.modifyIndex) }))
     const writer = new PairWriter()
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(pair, { maxLength: 5 }), (given) => {
         const bytes = Buffer.concat(given.map((each) => writer.row(each).copy()))
         const row = new PairReader()
@@ -85,8 +85,8 @@ describe('keys and values, packed', () => {
     return copy
   }
 
-  it('are what a plain map would hold, and clones stay as they were', () => {
-    fc.assert(
+  it('are what a plain map would hold, and clones stay as they were', async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
         let pairs = new Pairs()
         const model = new Map<string, KvPair>()
@@ -128,12 +128,12 @@ describe('keys and values, packed', () => {
     )
   })
 
-  it('are the same bytes whatever order they came in', () => {
+  it('are the same bytes whatever order they came in', async () => {
     const order = fc.shuffledSubarray(
       Array.from({ length: 300 }, (_, at) => `k${at}`),
       { minLength: 200 },
     )
-    fc.assert(
+    await fc.assert(
       fc.property(order, fc.nat(20_000), (keys, pieceBytes) => {
         const [one, other] = [new Pairs(), new Pairs()]
         for (const each of keys) put(one, pairOf(each, 'a'.repeat(200)))
@@ -180,8 +180,8 @@ describe('keys and values, packed', () => {
     assert.throws(() => new Pairs().append([pairOf('b'), pairOf('a')]), matchSnapshot)
   })
 
-  it('find a key by its place, in the order of UTF-8', () => {
-    fc.assert(
+  it('find a key by its place, in the order of UTF-8', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'binary' }), (text) => assert.equal(fromSortKey(sortKey(text)), text)),
       { numRuns: 500 },
     )

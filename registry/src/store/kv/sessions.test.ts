@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { pack } from 'msgpackr/pack'
 import { unpack } from 'msgpackr/unpack'
 import { matchSnapshot } from '../../../../test/snapshot.ts'
@@ -337,8 +337,8 @@ describe('sessions and locks, whatever the commands', () => {
     ),
   ) as fc.Arbitrary<LockCommand>
 
-  it('do what a plain model does', () => {
-    fc.assert(
+  it('do what a plain model does', async () => {
+    await fc.assert(
       fc.property(fc.array(plain, { maxLength: 60 }), (commands) => {
         const log = new Log()
         const model = new LockModel()
@@ -366,9 +366,9 @@ describe('sessions and locks, whatever the commands', () => {
     )
   })
 
-  it('a held key has one holder, who exists, and a snapshot holds all of it', () => {
+  it('a held key has one holder, who exists, and a snapshot holds all of it', async () => {
     const commands = fc.oneof(anyCommand, sessionCommand, sessionCommand, catalogCommand)
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(commands, { maxLength: 60 }), (list) => {
         const log = new Log()
         log.register(node('n1'), undefined, check('c1'), check('serfHealth'))
@@ -420,7 +420,7 @@ describe('sessions and locks, whatever the commands', () => {
 })
 
 function* framesOf(bytes: Buffer): Generator<Uint8Array> {
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const length = bytes.readUInt32BE(at)
     yield bytes.subarray(at + 4, at + 4 + length)
     at += 4 + length

@@ -1,7 +1,7 @@
 /** The table of network peers, as part of the replicated state. */
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { assertMentions } from '../../../../test/mentions.ts'
 import { matchSnapshot } from '../../../../test/snapshot.ts'
 import {
@@ -134,8 +134,8 @@ describe('the table of network peers', () => {
     assert.equal(peers().Devices.at(-1)?.Address, '10.210.0.254')
   })
 
-  it('never has a name, key, subnet or address twice, nor a device without its host', () => {
-    fc.assert(
+  it('never has a name, key, subnet or address twice, nor a device without its host', async () => {
+    await fc.assert(
       fc.property(fc.array(networkCommand, { maxLength: 60, size: 'max' }), (commands) => {
         const { log, peers } = openLog()
         for (const command of commands) {
@@ -217,8 +217,8 @@ describe('the table of network peers', () => {
 })
 
 describe('data format 9', () => {
-  it('is required by every command of the table', () => {
-    fc.assert(fc.property(networkCommand, (command) => requiredFormat(command) === networkPeersFormat))
+  it('is required by every command of the table', async () => {
+    await fc.assert(fc.property(networkCommand, (command) => requiredFormat(command) === networkPeersFormat))
   })
 
   // The last build of format 8 wrote the file: the host `vps` has a catalog entry for 10.210.1.0/24, and a container report.

@@ -16,7 +16,7 @@ export function entryPointTests(): void {
   it('the floating address has one holder behind ufw', async () => {
     const server = `require("http").createServer((_, response) => response.end("served\\n")).listen(80)`
     const labels = "-l traefik.enable=true -l 'traefik.http.routers.site.rule=Host(`site.example`)'"
-    docker('host1', `run -d --name site --init -p 80 ${labels} node:24-bookworm-slim node -e '${server}'`)
+    docker('host1', `run -d --name site --init -p 80 ${labels} node:26-bookworm-slim node -e '${server}'`)
     const join = `join.sh --with traefik --floating-ip ${floatingAddress}`
     run('host1', network.script('host1', join))
     assertMentions(run('host3', `/opt/rollcall/scripts/${join}`), 'ufw allow proto vrrp')

@@ -87,7 +87,7 @@ function plugin(words: string): void {
 }
 
 function deploy(labelsOf: (mode: string) => Record<string, string>): void {
-  const common = { image: 'node:24-bookworm-slim', init: true, restart: 'unless-stopped' }
+  const common = { image: 'node:26-bookworm-slim', init: true, restart: 'unless-stopped' }
   // The socket stays open, so that only the fence can stop the reports.
   const reporter = (service: Service, mode: string): object => ({
     ...{ ...common, stdin_open: true, depends_on: ['logger'], labels: labelsOf(mode) },

@@ -204,7 +204,7 @@ async function requireGone({ hosts, registry }: Cluster, name: string): Promise<
 
 async function untilKeptOut({ registry, log }: Cluster, name: string): Promise<void> {
   const deadline = Date.now() + leaderTimeout
-  for (let index = 0; Date.now() < deadline; ) {
+  for (let index = 0; Date.now() < deadline;) {
     const { value: checks, ...result } = await inRegistry(() => registry.health.node(name, { index, wait: 1000 }))
     if (checks.length === 0 || checks.some(({ CheckID }) => CheckID === abandonedCheckId)) return
     index = nextIndex(index, result.index)

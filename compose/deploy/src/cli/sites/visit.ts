@@ -46,7 +46,7 @@ export async function visit(network: VisitorNetwork, site: URL, address: string)
   const requested = new Set<string>()
   let certificate: Certificate | undefined
   const ending = (outcome: Outcome): Visit => ({ address, outcome, certificate })
-  for (let url = site; ; ) {
+  for (let url = site; ;) {
     const step = [url.href, ...cookies.keys()].join(' ')
     if (requested.has(step) || requested.size > redirectsMax) return ending({ kind: 'redirect-loop' })
     requested.add(step)

@@ -91,7 +91,7 @@ export function readChunks(file: Buffer | string, size: number, use: (chunk: Buf
   const buffer = Buffer.allocUnsafe(1 << 16)
   const descriptor = openSync(file, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK)
   try {
-    for (let left = size; left > 0; ) {
+    for (let left = size; left > 0;) {
       const count = readSync(descriptor, buffer, 0, Math.min(buffer.length, left), null)
       if (count === 0) return
       use(buffer.subarray(0, count))

@@ -110,7 +110,7 @@ class RevisionDirectory {
 
   async receive(channel: Channel, contents: Contents): Promise<void> {
     async function* chunksOf(size: number): AsyncIterable<Buffer> {
-      for (let left = size; left > 0; ) {
+      for (let left = size; left > 0;) {
         const frameSize = await channel.receive<number>()
         yield* channel.bytes(frameSize)
         left -= frameSize

@@ -166,7 +166,7 @@ function newestOf<Data extends WantedData>(
   if (earlier && isOtherData(data, newest) && earlier.identity?.id !== newest.identity?.id)
     ask(`the newest backup has other data in place of ${data.title}`, [newest, earlier])
   const choices = [newest]
-  for (let rest = own; rest.length > 0; ) {
+  for (let rest = own; rest.length > 0;) {
     const count = sameDataCount(rest)
     const { identity, backup } = rest.slice(0, count).find(({ subpath }) => subpath === '') ?? (rest[0] as StoredData)
     const { epoch, at } = (rest[count - 1] as StoredData).backup

@@ -59,7 +59,7 @@ class History {
 
   /** Thins after each hour, or after each backup if these are rarer. */
   run(duration: number, interval = hour): this {
-    for (const end = this.time + duration; this.time < end; ) {
+    for (const end = this.time + duration; this.time < end;) {
       this.time += interval
       this.upload()
       if (interval >= hour || this.time % hour === 0) this.thin()

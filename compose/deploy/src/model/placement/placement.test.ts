@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { byEffort } from '../../../../../test/effort.ts'
 import { assertMentions } from '../../../../../test/mentions.ts'
 import { matchSnapshot } from '../../../../../test/snapshot.ts'
@@ -368,7 +368,7 @@ describe('placeProject', () => {
     matchSnapshot(place({ ...services, db: on('b') }).warnings)
   })
 
-  it('satisfies each requirement of a random project, and keeps the placement the next time', () => {
+  it('satisfies each requirement of a random project, and keeps the placement the next time', async () => {
     const names = ['p', 'q', 'r', 's']
     const sources = ['one', 'two', '/srv/x', '/srv/x/y', '/srv/z', '/shop/data']
     const keyOf = (source: string) =>
@@ -429,7 +429,7 @@ describe('placeProject', () => {
         assert.deepEqual(replicasOf(again), replicasOf(placement))
       },
     )
-    fc.assert(property, { numRuns: byEffort(500, 20_000) })
+    await fc.assert(property, { numRuns: byEffort(500, 20_000) })
     assert.ok(checked > 100, `only ${checked} projects had a placement`)
   })
 })

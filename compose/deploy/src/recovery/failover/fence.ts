@@ -42,7 +42,7 @@ async function nft(commands: readonly string[], advice = ''): Promise<void> {
   await promisify(execFile)('nsenter', args).catch((cause: ExecFileException) => {
     const message = cause.signal
       ? `nft was ended by ${cause.signal}. If this continues, check the host's free memory, and report the output of "nft --version" on the host`
-      : `${/^(?:Error: )?(.+)/m.exec(cause.stderr ?? '')?.[1] ?? cause.code}${advice}`
+      : `${/^(?:Error: )?(.+)/m.exec(cause.stderr?.toString() ?? '')?.[1] ?? cause.code}${advice}`
     throw new Error(message, { cause })
   })
 }

@@ -157,7 +157,7 @@ class MirrorSession implements MirrorOperations {
 
   async nextEntries(): Promise<DescribedEntry[]> {
     const page: DescribedEntry[] = []
-    for (let size = 0; size < pageSize && !this.#closing.aborted; ) {
+    for (let size = 0; size < pageSize && !this.#closing.aborted;) {
       const { done, value } = (await this.#entries?.next()) ?? { done: true }
       if (done) break
       page.push(value)

@@ -39,7 +39,7 @@ export class Spool {
 
   async drainTo(sink: Sink): Promise<void> {
     for (const chunk of this.#chunks.splice(0)) await sink(chunk)
-    for (let position = 0; this.#file !== undefined && position < this.#fileSize; ) {
+    for (let position = 0; this.#file !== undefined && position < this.#fileSize;) {
       const chunk = Buffer.allocUnsafe(chunkSize)
       const length = fs.readSync(this.#file, chunk, 0, chunkSize, position)
       position += length

@@ -177,7 +177,7 @@ export class CopyWriter {
     }
     let at = position
     for await (const chunk of input.bytes(length))
-      for (const start = at; at < start + chunk.length; )
+      for (const start = at; at < start + chunk.length;)
         at += fs.writeSync(file.descriptor, chunk, at - start, start + chunk.length - at, at)
   }
 

@@ -101,7 +101,7 @@ export async function withAnyCopy<T>(
     if (settings) await recovery.call(host, 'writeSettings', settings)
     return { kind: 'target', url: place }
   }
-  for (const copies = genuineCopies(backup.copies).sort((one, other) => distance(one) - distance(other)); ; ) {
+  for (const copies = genuineCopies(backup.copies).sort((one, other) => distance(one) - distance(other)); ;) {
     const copy = copies.shift() as BackupCopy
     if (copies.some(({ place }) => place === copy.place))
       cluster.log(

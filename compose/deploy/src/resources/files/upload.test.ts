@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import fs from 'node:fs'
 import { join } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { byEffort } from '../../../../../test/effort.ts'
 import { assertMentions } from '../../../../../test/mentions.ts'
 import { deployed, put, read, removeSites, Site } from '../../../test/file-site.ts'
@@ -370,7 +370,7 @@ describe('mounted files', () => {
       put(root, { [path]: null })
       put(root, { [path]: content })
     }
-    const history = fc.asyncProperty(
+    const history = fc.property(
       fc.array(event, { maxLength: 25, size: 'max' }),
       fc.boolean(),
       async (events, hasWrites) => {

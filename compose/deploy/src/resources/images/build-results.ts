@@ -66,7 +66,7 @@ function resultIn(message: Buffer): BuildResult[] {
 /** The leading fields of a Protocol Buffers message that have the number 1 or 2 and a length. */
 function fieldsOf(message: Buffer): Buffer[] {
   const fields: Buffer[] = []
-  for (let at = 0; message[at] === 0x0a || message[at] === 0x12; ) {
+  for (let at = 0; message[at] === 0x0a || message[at] === 0x12;) {
     let length = 0
     let byte = 0x80
     for (let factor = 1; byte >= 0x80; factor *= 0x80) {

@@ -110,7 +110,7 @@ export class NetworkRegistry {
     lateHosts: (network: Network, announcements: Announcements) => string[],
   ): Promise<void> {
     const deadline = performance.now() + routeTimeout
-    for (let index = 0; ; ) {
+    for (let index = 0; ;) {
       const wait = Math.ceil(deadline - performance.now())
       const result = await during('Waiting for the routes between the hosts', () =>
         this.#readAnnouncements(index === 0 ? {} : { index, wait: Math.max(wait, 1) }),

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { assertMentions } from '../../../../../test/mentions.ts'
 import { matchSnapshot } from '../../../../../test/snapshot.ts'
 import { keyText, keyTextRules, parseKeyText, valueSummary } from './key-text.ts'
@@ -50,7 +50,7 @@ app/pid (flags 42) = 17
     assert.deepEqual(read('a=5\n\n  b  =  x y  \nc ='), [pair('a', '5'), pair('b', 'x y'), pair('c', '')])
   })
 
-  it('are read as they were, whatever they are', () => {
+  it('are read as they were, whatever they are', async () => {
     const odd = fc.constantFrom(
       '\n',
       '\r',
@@ -74,7 +74,7 @@ app/pid (flags 42) = 17
     const key = text.filter((each) => each !== '')
     const value = fc.oneof(text, fc.uint8Array())
     const pairs = fc.uniqueArray(fc.tuple(key, value, fc.bigInt(0n, 2n ** 64n - 1n)), { selector: ([name]) => name })
-    fc.assert(
+    await fc.assert(
       fc.property(pairs, (given) => {
         const all = given.map(([name, bytes, flags]) => pair(name, bytes, String(flags)))
         assert.deepEqual(read(keyText(all)), all)

@@ -94,7 +94,7 @@ export async function readArchive(
     if (!isFileName(name)) throw readError(`unexpected file ${JSON.stringify(name)} in snapshot`)
     if (name !== 'state.bin' && size > metadataBytesMax)
       throw readError(`${name} has ${size} bytes, expected at most ${metadataBytesMax}`)
-    for (let left = size; left > 0; ) {
+    for (let left = size; left > 0;) {
       const piece = await readable(readFailures[name], input.some(left))
       if (piece.length === 0) throw readError(`${readFailures[name]}: unexpected EOF`)
       left -= piece.length
@@ -233,7 +233,7 @@ class ByteReader {
   /** Exactly `length` bytes; fewer only at the end. */
   async take(length: number): Promise<Buffer> {
     const taken: Uint8Array[] = []
-    for (let left = length; left > 0; ) {
+    for (let left = length; left > 0;) {
       const piece = await this.some(left)
       if (piece.length === 0) break
       taken.push(piece)

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { hash } from 'node:crypto'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { anyCommand, Log, node, questions, sessionUuid, shown } from '../../../../test/store/samples.ts'
 import type { Command } from '../../../store/command.ts'
 import type { Store } from '../../../store/store.ts'
@@ -28,8 +28,8 @@ function restored(store: Store, cut = Number.POSITIVE_INFINITY): Log {
 const withoutStamps = (text: string) => text.replaceAll(/"(create|modify)Index":\d+/g, '""')
 
 describe('the state in records of Consul', () => {
-  it('is the same state when it is read again, whatever it went through, at one index', () => {
-    fc.assert(
+  it('is the same state when it is read again, whatever it went through, at one index', async () => {
+    await fc.assert(
       fc.property(fc.array(anyCommand, { maxLength: 30 }), (commands) => {
         const log = new Log()
         for (const command of commands) log.apply(command)

@@ -50,7 +50,7 @@ export class LogConnection {
     this.warnings.clear()
     this.#onChange()
     const reader = response.body.pipeThrough(new TextDecoderStream()).getReader()
-    for (let unfinished = ''; ; ) {
+    for (let unfinished = ''; ;) {
       const { done, value } = await reader.read()
       if (done || signal.aborted) return lostWarning
       const messages = (unfinished + value).split('\n')

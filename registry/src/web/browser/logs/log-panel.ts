@@ -112,7 +112,7 @@ export class LogPanel {
   /** Fills the page from the line at `start` in the direction, and scrolls to that line. */
   #showPage(lines: readonly LogLine[], start: number, direction: 1 | -1): void {
     const page: LogLine[] = []
-    for (let characters = 0; page.length < pageLinesMax && characters < pageCharactersMax; ) {
+    for (let characters = 0; page.length < pageLinesMax && characters < pageCharactersMax;) {
       const line = lines[start + direction * page.length]
       if (line === undefined) break
       page.push(line)

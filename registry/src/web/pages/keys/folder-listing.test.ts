@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { encodeCommand } from '../../../store/command.ts'
 import { Store } from '../../../store/store.ts'
 import { countKeys, entriesOf } from './folder-listing.ts'
@@ -12,13 +12,13 @@ function storeWith(keys: readonly string[]): Store {
 }
 
 describe('a folder of keys', () => {
-  it('has what the API folds at the separator, from any entry on', () => {
+  it('has what the API folds at the separator, from any entry on', async () => {
     const part = fc.constantFrom('', 'a', 'b', 'a0', 'a.', '\u{10000}', '\uff61', ' ')
     const key = fc
       .array(part, { minLength: 1, maxLength: 4 })
       .map((parts) => parts.join('/'))
       .filter((each) => each !== '')
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(key, { maxLength: 30 }), (keys) => {
         const store = storeWith(keys)
         for (const folder of ['', 'a/', '/', 'a//', '\u{10000}/']) {

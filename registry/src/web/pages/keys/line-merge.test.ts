@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { chosenText, mergeLines } from './line-merge.ts'
 
 const lines = fc.array(fc.constantFrom('a', 'b', 'c', ''), { maxLength: 8 }).map((each) => each.join('\n'))
@@ -12,8 +12,8 @@ const choose = (versions: Parameters<typeof mergeLines>[0], side: string) => {
 }
 
 describe('two versions of a text', () => {
-  it('are merged where only one of them differs from the text that they were made of', () => {
-    fc.assert(
+  it('are merged where only one of them differs from the text that they were made of', async () => {
+    await fc.assert(
       fc.property(lines, lines, (before, after) => {
         for (const side of ['theirs', 'mine']) {
           assert.equal(choose({ before, theirs: after, mine: before }, side), after)
@@ -25,8 +25,8 @@ describe('two versions of a text', () => {
     )
   })
 
-  it('give the same merged text whichever of them is mine, but for what was chosen', () => {
-    fc.assert(
+  it('give the same merged text whichever of them is mine, but for what was chosen', async () => {
+    await fc.assert(
       fc.property(lines, lines, lines, (before, one, other) => {
         const chosen = choose({ before, theirs: one, mine: other }, 'theirs')
         assert.equal(choose({ before, theirs: other, mine: one }, 'mine'), chosen)
@@ -35,8 +35,8 @@ describe('two versions of a text', () => {
     )
   })
 
-  it('without a text that they were made of, each is all choices of it', () => {
-    fc.assert(
+  it('without a text that they were made of, each is all choices of it', async () => {
+    await fc.assert(
       fc.property(lines, lines, (theirs, mine) => {
         assert.equal(choose({ before: undefined, theirs, mine }, 'theirs'), theirs)
         assert.equal(choose({ before: undefined, theirs, mine }, 'mine'), mine)

@@ -82,7 +82,7 @@ function merged(before: string[], theirs: readonly Change[], mine: readonly Chan
     if (start > before.length) break
     const here = { theirs: [] as Change[], mine: [] as Change[] }
     let end = start
-    for (let isGrowing = true; isGrowing; ) {
+    for (let isGrowing = true; isGrowing;) {
       isGrowing = false
       for (const side of ['theirs', 'mine'] as const) {
         const next = rest[side][0]

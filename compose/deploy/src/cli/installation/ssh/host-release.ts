@@ -18,7 +18,7 @@ export interface HostRelease {
   installImages(host: ExaminedHost, names: readonly string[]): Promise<unknown>
 }
 
-export const baseImage = (): string => process.env.NODE_IMAGE || 'node:24-bookworm-slim'
+export const baseImage = (): string => process.env.NODE_IMAGE || 'node:26-bookworm-slim'
 
 export const imageLabel = async ({ machine }: ExaminedHost, name: string, label: string): Promise<string> =>
   (await machine.run(docker`image inspect --format '{{index .Config.Labels "${label}"}}' rollcall/${name}`)).text
