@@ -13,7 +13,6 @@ import { tmpdir } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
 import { parseArgs, promisify } from 'node:util'
 import { bundle, root } from './bundling.ts'
-import { withNote } from './elf-note.ts'
 import { type Architecture, nodeBinary } from './node-binary.ts'
 import { bundleParts } from './parts.ts'
 import { thirdPartyLicenses } from './third-party-licenses.ts'
@@ -32,12 +31,7 @@ export async function buildExecutable({
   const path = join(folder, name)
   const stage = mkdtempSync(join(tmpdir(), 'rollcall-executable-'))
   try {
-    const program = withNote(
-      readFileSync(await nodeBinary(architecture)),
-      'NODE_SEA_BLOB',
-      await blob(architecture, stage),
-    )
-    switchOn(program)
+    const program = await buildProgram(architecture, stage)
     mkdirSync(folder, { recursive: true })
     // A file that runs cannot be written, but replaced.
     writeFileSync(`${path}.new`, program, { mode: 0o755 })
@@ -53,8 +47,8 @@ export async function buildExecutable({
 const heapOption = '--max-semi-space-size=32'
 const execArgv = [heapOption, '--test-udp-no-try-send']
 
-/** The program in the form that Node looks for in itself: the loader as its script, and the parts as assets. */
-async function blob(architecture: Architecture, stage: string): Promise<Buffer> {
+/** A copy of Node that has the loader as its script, and the parts as assets. */
+async function buildProgram(architecture: Architecture, stage: string): Promise<Buffer> {
   const metafile = await bundleParts({ executable: 'scripts/packages/executable-entry.ts' }, join(stage, 'parts'))
   const node = await nodeBinary(process.arch as Architecture)
   // With a random seed each run would order the code cache differently.
@@ -71,22 +65,15 @@ async function blob(architecture: Architecture, stage: string): Promise<Buffer> 
   writeFileSync(join(stage, 'licenses'), [...licenses, thirdPartyLicenses(metafile)].join(`\n${'-'.repeat(80)}\n\n`))
   const config = {
     main: 'registry.js',
-    output: 'blob',
+    executable: await nodeBinary(architecture),
+    output: 'program',
     disableExperimentalSEAWarning: true,
     assets: { licenses: 'licenses', ...Object.fromEntries(parts) },
     execArgv,
   }
   writeFileSync(join(stage, 'config.json'), JSON.stringify(config))
-  await run('--experimental-sea-config', 'config.json')
-  return readFileSync(join(stage, 'blob'))
-}
-
-/** Node looks for a program in itself only if this text ends with 1. */
-function switchOn(program: Buffer): void {
-  const fuse = 'NODE_SEA_FUSE_fce680ab2cc467b6e072b8b5df1996b2:'
-  const at = program.indexOf(`${fuse}0`)
-  if (at === -1) throw new Error(`this Node has no ${fuse}0, and cannot become an executable with a program in it`)
-  program.write('1', at + fuse.length)
+  await run('--build-sea', 'config.json')
+  return readFileSync(join(stage, 'program'))
 }
 
 async function main(): Promise<void> {

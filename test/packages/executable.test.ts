@@ -51,9 +51,11 @@ describe('the single executable', () => {
     }
     const libraries = run('ldd', join(root, 'registry-linux-x64')).matchAll(/\/\S+/g)
     for (const [library] of libraries) {
-      assert.match(basename(library), /^(ld-linux-x86-64|lib(c|m|dl|pthread|stdc\+\+|gcc_s))\.so\.\d$/)
-      mkdirSync(join(root, dirname(library)), { recursive: true })
-      copyFileSync(library, join(root, library))
+      assert.match(basename(library), /^(ld-linux-x86-64|lib(c|m|dl|pthread|stdc\+\+|gcc_s|atomic))\.so\.\d$/)
+      // Without this machine's cache of libraries, the loader searches only the standard directories.
+      const path = join(root, library.includes('ld-linux') ? library : `usr/lib/${basename(library)}`)
+      mkdirSync(dirname(path), { recursive: true })
+      copyFileSync(library, path)
     }
     for (const name of ['proc', 'data']) mkdirSync(join(root, name))
     for (const name of ['registry', 'consul', 'registrator', 'docker-rollcall'])
