@@ -180,7 +180,7 @@ if [[ -z $mode ]]; then
 fi
 
 # Installs Node and the npm packages, which both modes need. Leaves the system's own Node unchanged.
-[[ -d node_modules ]] || debian_need "$install" npm:'nodejs npm libatomic1' || fail 'the demo requires npm'
+debian_need_for_node "$install" || fail 'the demo requires npm'
 source "$root/scripts/node.sh" || fail 'no suitable version of Node is available; see the error above'
 if [[ ! -e node_modules/.package-lock.json || ($install == yes && package-lock.json -nt node_modules/.package-lock.json) ]]; then
   say 'Installing the npm packages (npm ci) …'

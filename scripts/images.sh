@@ -15,8 +15,8 @@
 #   NODE_IMAGE, RUNTIME_IMAGE, NPM_REGISTRY    Build arguments; see compose/Dockerfile.
 #
 # If npm is installed, the script first bundles the code with the Node from scripts/node.sh. Docker then needs the
-# network only to pull node:26-bookworm-slim, if that image is missing. Without npm, the Docker build downloads the
-# npm packages and bundles the code.
+# network only to pull node:26-bookworm-slim, if that image is missing. Without npm, or if that Node does not run,
+# the Docker build downloads the npm packages and bundles the code.
 set -euo pipefail
 any_system=yes source "$(dirname "${BASH_SOURCE[0]}")/host/needs-linux.sh"
 
@@ -76,8 +76,9 @@ other_way='If this host has no internet access, install from a release archive (
 
 context=$(mktemp)
 trap 'rm -f "$context"' EXIT
-if command -v npm >/dev/null || { [[ -d node_modules/esbuild ]] && scripts/node.sh >/dev/null 2>&1; }; then
-  if [[ ! -d node_modules/esbuild ]]; then
+has_current_packages() { [[ -d node_modules/esbuild && ! package-lock.json -nt node_modules/.package-lock.json ]]; }
+if { command -v npm >/dev/null || has_current_packages; } && scripts/node.sh >/dev/null 2>&1; then
+  if ! has_current_packages; then
     echo 'images: installing the development dependencies (npm ci)'
     awaited="waiting for $(npm_wait "$(scripts/node.sh npm config get registry 2>/dev/null)"). $other_way" \
       logged 'installing the dependencies' scripts/node.sh npm ci --loglevel=http || { show_log; fail 'npm ci failed, so esbuild is not available to bundle the code'; }
@@ -93,7 +94,7 @@ if command -v npm >/dev/null || { [[ -d node_modules/esbuild ]] && scripts/node.
   exec 8<&-
   folder=- awaited="Docker might be waiting for the image $image or for Debian packages. $other_way"
 else
-  echo 'images: npm is not installed, so the Docker build will bundle the code'
+  echo 'images: this host lacks npm or cannot run Node 26, so the Docker build will bundle the code'
   folder=. awaited="Docker might be waiting for the image $image or for $(npm_wait "${NPM_REGISTRY:-}"). $other_way"
 fi
 if [[ $stand_in == yes ]]; then scripts/base-image.sh >/dev/null; fi

@@ -14,7 +14,7 @@ deployment_tests='test/docker/(gate/(first-user|journey|upgrade)|(gate|long)/(ba
 
 node_requirements() {
   local install=$1
-  [[ -d node_modules ]] || debian_need "$install" npm:'nodejs npm libatomic1' || return 1
+  debian_need_for_node "$install" || return 1
   source scripts/node.sh || return 1
   PATH=$PWD/node_modules/.bin:$PATH
   if [[ $install == no && ! -d node_modules ]]; then

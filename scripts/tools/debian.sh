@@ -2,6 +2,7 @@
 #
 #   debian_need INSTALL COMMAND:PACKAGE...  with "yes", installs as root the packages of commands that are absent; fails with
 #                                           a line for people if some are absent then
+#   debian_need_for_node INSTALL            does the same for what scripts/node.sh and `npm ci` need
 #   debian_install PACKAGE...               installs packages, as root; their services are neither started nor enabled
 #
 # PACKAGE may be `docker-cli|docker.io`: the first of them that this release has.
@@ -28,6 +29,14 @@ debian_need() {
     echo "packages are missing; on Debian, run as root: apt-get update && apt-get install -y --no-install-recommends" $(debian_choices $missing) >&2
     return 1
   }
+}
+
+debian_need_for_node() {
+  [[ -d node_modules ]] || debian_need "$1" npm:'nodejs npm libatomic1' || return 1
+  # If the library stays missing, scripts/node.sh says so.
+  if [[ $1 == yes && $EUID == 0 ]] && command -v apt-get >/dev/null && [[ $(/sbin/ldconfig -p) != *libatomic.so.1* ]]; then
+    debian_install libatomic1 || true
+  fi
 }
 
 # Ordinary users of Debian have no folder of system programs on their PATH.

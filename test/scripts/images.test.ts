@@ -1,7 +1,17 @@
 /** scripts/images.sh with a stand-in for the docker command: its choice of the builder, and its detection of outdated images. */
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
-import { appendFileSync, chmodSync, cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import {
+  appendFileSync,
+  chmodSync,
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -45,6 +55,7 @@ describe('scripts/images.sh', () => {
       'compose/Dockerfile',
       'package.json',
       'package-lock.json',
+      'node_modules/.package-lock.json',
       'scripts/bundle.ts',
       'scripts/packages/bundling.ts',
       'scripts/packages/parts.ts',
@@ -91,6 +102,28 @@ describe('scripts/images.sh', () => {
     assert.equal(calls, 'tag rollcall/registry rollcall/registry:before-build\nbuild\nbuild\n')
   })
 
+  it('installs the packages again if the lock file has changed', () => {
+    program('bin/docker', '[[ $1 != build ]] || cat >/dev/null')
+    program('bin/npm', '')
+    program('scripts/node.sh', `echo "$*" >>${folder}/calls`)
+    const installs = () => {
+      assert.equal(images('registry').code, 0)
+      return readFileSync(join(folder, 'calls'), 'utf8').includes('npm ci')
+    }
+    assert.equal(installs(), false)
+    utimesSync(join(folder, 'node_modules/.package-lock.json'), 0, 0)
+    assert.equal(installs(), true)
+  })
+
+  it('lets Docker bundle the code on a host that has npm, but cannot run the required Node', () => {
+    program('bin/docker', `[[ $1 != build ]] || echo "\${@: -1}" >${folder}/context`)
+    program('bin/npm', '')
+    program('scripts/node.sh', 'exit 1')
+    const { code, stderr } = images('registry')
+    assert.deepEqual({ code, stderr }, { code: 0, stderr: '' })
+    assert.equal(readFileSync(join(folder, 'context'), 'utf8'), '.\n')
+  })
+
   it('says why an image could not be built', () => {
     program('bin/docker', `case "$1" in build) echo 'no space left'; exit 1 ;; buildx) exit 1 ;; esac`)
     const { code, stderr } = images('registry')
@@ -107,7 +140,8 @@ describe('scripts/images.sh', () => {
     program('bin/npm', '')
     program(
       'scripts/node.sh',
-      `[[ $2 != config ]] || exec echo https://me:secret@npm.example.com/
+      `[[ $# != 0 ]] || exit 0
+      [[ $2 != config ]] || exec echo https://me:secret@npm.example.com/
       until grep -q npm.example.com ${folder}/said; do sleep 0.01; done; seq 100; exit 1`,
     )
     const env = { ...process.env, PATH: `${folder}/bin:${process.env.PATH}`, TMPDIR: folder }
