@@ -33,9 +33,8 @@ const lean: Plugin = {
     // dockerode needs these only to build images and for ssh://.
     const unused = /^(ssh2|protobufjs|@grpc\/(grpc-js|proto-loader)|tar-fs|@balena\/dockerignore)$/
     onResolve({ filter: unused }, ({ path }) => ({ path, namespace: 'unused' }))
-    // Parts of packages: Redis Cluster and Sentinel, DNS servers, and those of Docker that the registrator never asks for.
+    // Parts of packages: DNS servers, and those of Docker that the registrator never asks for.
     const unusedParts = [
-      /ioredis\/built\/(cluster\/index|connectors\/SentinelConnector\/index)\.js$/,
       /dns2\/server\/index\.js$/,
       /dockerode\/lib\/(plugin|secret|config|task|node|session|buildkit)\.js$/,
     ]
