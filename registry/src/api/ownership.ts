@@ -63,6 +63,15 @@ export interface MirrorState {
   /** The greatest age that the mirror has reached lately; 0 while the standby has no round. */
   loss: Millis
   problem?: MirrorProblem | undefined
+  /** Set while a long round is under way, or waits to be continued. */
+  backlog?: MirrorBacklog | undefined
+}
+
+/** The data that waits for the link to the standby. */
+export interface MirrorBacklog {
+  bytes: number
+  /** At the recent rate. Undefined until the owner has measured a rate. */
+  duration?: Millis | undefined
 }
 
 export interface MirrorProblem {

@@ -11,9 +11,11 @@ import { manifestsTextOf } from '../backed-up-manifests.ts'
 import { dataIdentityOf } from '../backups/data-identities.ts'
 import type { RecoveryContext } from '../context.ts'
 import { crowdedMountOf, type MountCost } from '../crowded-mounts.ts'
-import { rootOwnerOf, usersOf } from '../data-items.ts'
+import { rootOwnerOf } from '../data-items.ts'
 import { type Freezer, PauseTooLong } from '../freezer.ts'
 import { WriteOnceTree } from '../trees/write-once-tree.ts'
+import { writersOf } from '../writers.ts'
+import type { ConfirmedData } from './confirmed-data.ts'
 import { MirrorCheck } from './mirror-check.ts'
 import { MirrorConnection } from './mirror-connection.ts'
 import { MirrorRecords, type MirrorSources } from './mirror-records.ts'
@@ -62,7 +64,7 @@ export class MirrorSender {
   readonly #records: MirrorRecords
   #session: Session | undefined
   /** Outlasts the connection, so that the standby need not read its mirror again. */
-  #confirmed: { id: string; keys: string; baseline: Baseline } | undefined
+  #confirmed: { id: string; keys: string; baseline: Baseline; originals: readonly Original[] } | undefined
   #volumes: { plan: string; inspected: InspectedVolume[] } | undefined
   #check: MirrorCheck | undefined
   #lastPause: Millis | undefined
@@ -88,6 +90,19 @@ export class MirrorSender {
       const crowded = crowdedMountOf(this.#context, request.plan.project, this.#lastCosts, error.limit)
       return { pause: error.limit, problem: { kind, text: pauseAdvice(error.limit, request.plan, crowded) } }
     }
+  }
+
+  /** Undefined unless this round is the last round. Read the result before the next round. */
+  confirmedData(round: string): ConfirmedData | undefined {
+    if (this.#confirmed?.id !== round) return undefined
+    const { baseline, originals } = this.#confirmed
+    const parts = originals.map(({ item, mode }, part) => ({
+      path: item.place.path,
+      isCoarse: mode === 'write-once',
+      isDisposable: mode === 'disposable',
+      entries: baseline.trees[part] ?? [],
+    }))
+    return { seed: baseline.seed, parts }
   }
 
   /** Ends the connection, and any round. */
@@ -126,7 +141,7 @@ export class MirrorSender {
     const inner = parts.all.filter((part) => !parts.outer.includes(part))
     const innerOrigins = Object.fromEntries(inner.map(({ key, item }) => [key, dataIdentityOf(this.#context, item).id]))
     const id = await connection.call('commit', { delay: at - start, pause: Math.round(pause), innerOrigins })
-    this.#confirmed = { id, keys, baseline: round.baseline }
+    this.#confirmed = { id, keys, baseline: round.baseline, originals }
     for (const tree of baseline.writeOnceTrees.values()) tree.confirm()
     if (beginsCheck) this.#check = new MirrorCheck()
     if (request.mayCheck && (await this.#continueCheck(connection, originals, round.baseline)))
@@ -215,12 +230,8 @@ export class MirrorSender {
     originals: readonly Original[],
     work: (signal?: AbortSignal) => Promise<void>,
   ): Promise<Millis | undefined> {
-    const { engine } = this.#context
     const items = originals.filter(({ isFrozen }) => isFrozen).map(({ item }) => item)
-    const findWriters = async (): Promise<ContainerDetails[]> => {
-      const users = await usersOf(this.#context, await engine.containers.list({}), items, { writersOnly: true })
-      return (await Promise.all(users.map(({ Id }) => engine.containers.find(Id)))).flatMap((each) => each ?? [])
-    }
+    const findWriters = writersOf(this.#context, items).find
     const signatureOf = (writers: readonly ContainerDetails[]): string =>
       `${writers.map(({ Id, State }) => `${Id} ${State.Status} ${State.StartedAt}`).sort()}`
     const writers = await findWriters()

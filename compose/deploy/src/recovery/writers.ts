@@ -1,0 +1,21 @@
+/** Finds the containers that can write to some data. */
+import type { ContainerDetails } from '../model/docker-shapes.ts'
+import type { RecoveryContext } from './context.ts'
+import { type DataItem, usersOf } from './data-items.ts'
+
+export interface Writers {
+  /** Where the host's root directory is mounted. */
+  root: string
+  /** Asks Docker. Includes stopped containers. */
+  find(): Promise<readonly ContainerDetails[]>
+}
+
+export function writersOf(context: RecoveryContext, items: readonly DataItem[]): Writers {
+  const { root, engine } = context
+  const find = async (): Promise<ContainerDetails[]> => {
+    const users = await usersOf(context, await engine.containers.list({}), items, { writersOnly: true })
+    const details = await Promise.all(users.map(({ Id }) => engine.containers.find(Id)))
+    return details.filter((each) => each !== undefined)
+  }
+  return { root, find }
+}
