@@ -29,12 +29,12 @@ const databaseFiles = ['PG_VERSION', 'ibdata1', 'WiredTiger', 'nodes', 'CURRENT'
  * @param pause the measured pause, or its limit if the pause was too long
  * @returns a clause in lower case and the remedy, without a final period; undefined unless one mount dominates the pause
  */
-export function crowdedMountOf(
+export async function crowdedMountOf(
   context: RecoveryContext,
   project: string,
   costs: readonly MountCost[],
   pause: Millis,
-): string | undefined {
+): Promise<string | undefined> {
   const crowded = costs.find(({ files, duration }) => files >= filesMin && duration > pause / 2)
   if (pause < noticedPauseMin || !crowded || holdsDatabase(context, crowded.item)) return undefined
   const { item, files } = crowded

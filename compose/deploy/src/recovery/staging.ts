@@ -137,9 +137,9 @@ export class Stagings {
       for (const item of outermost(itemsOf(sources, 'unfrozen').filter((each) => sizeOf(each) <= unfrozenSizeMax)))
         if (!copies.some((copy) => covers(copy.item, item)))
           copies.push(...(await this.#copyUnfrozen(item, sizeOf(item), request)))
-      return this.#backupOf(parts, moment)
+      return await this.#backupOf(parts, moment)
     } catch (error) {
-      const advice = error instanceof PauseTooLong ? this.#pauseAdvice(copies, request) : undefined
+      const advice = error instanceof PauseTooLong ? await this.#pauseAdvice(copies, request) : undefined
       await this.#release(parts, (copy) => (advice ? this.#copies.keep(copy) : this.#copies.drop(copy)))
       if (/no space left|quota exceeded/i.test(messageOf(error)))
         throw new NoRoomForCopy(`a disk of ${this.#context.host} became full during the copy. Free some space`, {
@@ -255,10 +255,10 @@ export class Stagings {
     )
   }
 
-  #pauseAdvice(copies: readonly KeptCopy[], { limit }: StagingRequest): string {
+  async #pauseAdvice(copies: readonly KeptCopy[], { limit }: StagingRequest): Promise<string> {
     const failure = `copying the changed files would pause the service for more than ${formatDuration(limit)}, so the backup was cancelled`
     const remedy = 'the label rollcall.backup.max-pause, or keep the data on XFS or btrfs'
-    const crowding = copies.map((copy) => this.#crowdingOf(copy, limit)).find(Boolean)
+    const crowding = (await Promise.all(copies.map((copy) => this.#crowdingOf(copy, limit)))).find(Boolean)
     return crowding
       ? `${failure}: ${crowding}. Otherwise raise ${remedy}`
       : `${failure}. Raise ${remedy}${this.#writeOnceAdvice(copies, ({ content }) => content.cost.duration)}`
@@ -271,16 +271,17 @@ export class Stagings {
     return `. If the files in ${item.title} are added and deleted, but not edited, ${writeOnceRemedyOf(this.#context, project, item)}`
   }
 
-  #crowdingOf({ item, project, content }: KeptCopy, pause: Millis): string | undefined {
+  #crowdingOf({ item, project, content }: KeptCopy, pause: Millis): Promise<string | undefined> {
     return crowdedMountOf(this.#context, project, [{ item, ...content.cost }], pause)
   }
 
-  #backupOf(parts: StagedParts, { at, pause }: Pick<StagedBackup, 'at' | 'pause'>): StagedBackup {
+  async #backupOf(parts: StagedParts, { at, pause }: Pick<StagedBackup, 'at' | 'pause'>): Promise<StagedBackup> {
     const { copies, links, views } = parts
+    const crowdings = new Map<string, string | undefined>()
+    for (const copy of copies) crowdings.set(copy.item.place.path, await this.#crowdingOf(copy, pause))
     const noticesOf = ({ item, mode }: StagedSource): string[] => {
       if (mode === 'linked') return unlinkedNotices(item, links.get(item.place.path))
-      const copy = copies.find((each) => each.item.place.path === item.place.path)
-      const crowding = copy && mode === 'frozen' && this.#crowdingOf(copy, pause)
+      const crowding = mode === 'frozen' && crowdings.get(item.place.path)
       return crowding ? [crowding] : []
     }
     const view: StagedBackup['view'] = (repository, sources, files) => {

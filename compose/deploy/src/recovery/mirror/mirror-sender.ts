@@ -87,7 +87,7 @@ export class MirrorSender {
       const kind = error instanceof DataReplaced ? 'replaced' : 'failing'
       if (!(error instanceof PauseTooLong)) return { pause: 0, problem: { kind, text: messageOf(error) } }
       this.#lastPause = error.limit
-      const crowded = crowdedMountOf(this.#context, request.plan.project, this.#lastCosts, error.limit)
+      const crowded = await crowdedMountOf(this.#context, request.plan.project, this.#lastCosts, error.limit)
       return { pause: error.limit, problem: { kind, text: pauseAdvice(error.limit, request.plan, crowded) } }
     }
   }
