@@ -22,6 +22,7 @@ import {
 import { type PassSettings, TreePass } from '../trees/tree-pass.ts'
 import type { ScanExtent } from '../trees/write-once-scan.ts'
 import type { WriteOnceTree } from '../trees/write-once-tree.ts'
+import { writersOf } from '../writers.ts'
 import type { MirrorConnection } from './mirror-connection.ts'
 import { missingOriginal, type Original, requireShortPaths } from './originals.ts'
 import { Spool } from './spool.ts'
@@ -132,9 +133,9 @@ export class Round {
   /** @param postpones whether to leave the content of busy files to the pause @returns whether all entries have been quiet */
   async #passLive(part: number, listing: Listing, postpones: boolean): Promise<boolean> {
     const { connection, originals } = this.#settings
-    const { top, hasReliableTimes } = originals[part] as Original
+    const { top, hasReliableTimes, item } = originals[part] as Original
     const changed = listing.filter((listed) => !isKnown(this.#treeOf(part), listed))
-    const isSettled = await settleListed(top, hasReliableTimes ? changed : [])
+    const isSettled = await settleListed(top, hasReliableTimes ? changed : [], writersOf(this.#context, [item]))
     const isPostponed = (listed: ListedEntry, before: Entry): boolean =>
       postpones && !isSettled(listed) && listed.size - before.size < postponedGrowthMax
     const pass = this.#passOf(part, { listing, isSettled, isPostponed, signal: connection.signal })

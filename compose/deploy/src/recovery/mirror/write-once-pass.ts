@@ -13,6 +13,7 @@ import { isDirectory, type ListedEntry, type Listing } from '../trees/tree.ts'
 import { type PassSettings, TreePass } from '../trees/tree-pass.ts'
 import { type ScanExtent, WriteOnceScan } from '../trees/write-once-scan.ts'
 import { type WriteOnceTree, youthDuration } from '../trees/write-once-tree.ts'
+import { writersOf } from '../writers.ts'
 import type { MirrorConnection } from './mirror-connection.ts'
 import { missingOriginal, type Original, requireShortPaths } from './originals.ts'
 
@@ -45,7 +46,7 @@ export async function sendWriteOnceChanges(context: RecoveryContext, settings: W
   const scanEnd = performance.now()
   requireShortPaths(original, listing)
   if (!isBeforeMoment) for (const path of deleted) unfinished.add(parentOf(path))
-  const isFlushed = await settleListed(top, listing)
+  const isFlushed = await settleListed(top, listing, writersOf(context, [original.item]))
   const isSettled = (listed: ListedEntry): boolean =>
     isDirectory(listed) ? isQuiet(listed) && !unfinished.has(listed.paths[0]) : isFlushed(listed)
   const removed = isBeforeMoment ? deleted.flatMap((path) => [path, ...tree.descendantsOf(path)]) : []

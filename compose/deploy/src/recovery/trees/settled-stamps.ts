@@ -8,6 +8,7 @@ import fs from 'node:fs'
 import { promisify } from 'node:util'
 import type { Millis } from 'registry/model'
 import { flushFileSystem, separateFlushesMax } from '../programs.ts'
+import type { Writers } from '../writers.ts'
 import { isFile, type ListedEntry, type Listing, openFile } from './tree.ts'
 
 export type IsSettled = (entry: Pick<ListedEntry, 'changedAt'>) => boolean
@@ -23,7 +24,11 @@ export async function settleAll(top: string): Promise<IsSettled> {
 }
 
 /** Flushes only the quiet files among these entries, unless they are many. No other entry is settled. */
-export async function settleListed(top: string, entries: Listing): Promise<(listed: ListedEntry) => boolean> {
+export async function settleListed(
+  top: string,
+  entries: Listing,
+  _writers: Writers,
+): Promise<(listed: ListedEntry) => boolean> {
   const isQuiet = quietUntilNow()
   const flushed = new Set(entries.filter(isQuiet))
   const files = [...flushed].filter(isFile)
