@@ -5,6 +5,7 @@ export const settings: Readonly<Record<string, unknown>> = {
   bootstrap_expect: 3,
   read_replica: true,
   non_voting_server: true,
+  witness: true,
   node_name: 'db7',
   node_id: '6b0f2c3e-1111-4222-8333-444455556666',
   node_meta: { rack: 'r1' },

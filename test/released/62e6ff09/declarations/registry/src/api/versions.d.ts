@@ -1,0 +1,2 @@
+export declare const rollcallVersion: string
+export declare const consulVersion: string

@@ -1,0 +1,2 @@
+export declare const witnessKey: (host: string) => string
+export declare const witnessMark = 'witness'

@@ -1,0 +1,3 @@
+export declare class InvalidConnection extends Error {
+  name: string
+}

@@ -1,0 +1,1 @@
+export declare function nearestWord(word: string, among: readonly string[]): string | undefined

@@ -1,0 +1,1 @@
+export * from '../../registry/src/client/node/client-library.js'
