@@ -59,7 +59,7 @@ LABEL com.centurylinklabs.watchtower.enable="false"
 # rollcall/registry: an agent. Arguments after the image's name are flags of the agent:
 #   docker run -p 8500:8500 -p 172.17.0.1:53:53/udp -h node1 rollcall/registry -server -bootstrap
 FROM base AS registry
-ARG VERSION=0.9.0
+ARG VERSION=0.10.0
 LABEL org.opencontainers.image.title="rollcall/registry" org.opencontainers.image.version="${VERSION}" \
       org.opencontainers.image.description="Service discovery agent: Consul's HTTP API and DNS" \
       org.opencontainers.image.licenses="Apache-2.0"
@@ -82,7 +82,7 @@ ENTRYPOINT ["/usr/local/bin/registry", "agent", "-config-dir=/etc/rollcall"]
 #   docker run -v /var/run/docker.sock:/var/run/docker.sock --group-add "$(stat -c %g /var/run/docker.sock)" \
 #     --security-opt label=disable rollcall/registrator consul://HOST:8500
 FROM base AS registrator
-ARG VERSION=0.9.0
+ARG VERSION=0.10.0
 LABEL org.opencontainers.image.title="rollcall/registrator" org.opencontainers.image.version="${VERSION}" \
       org.opencontainers.image.description="Registers a Docker host's containers as services" \
       org.opencontainers.image.licenses="Apache-2.0"
@@ -100,7 +100,7 @@ ENTRYPOINT ["/usr/local/bin/registrator"]
 
 # rollcall/distributed_app: the demo's application, one master and two workers on 2001 and 2002.
 FROM base AS distributed_app
-ARG VERSION=0.9.0
+ARG VERSION=0.10.0
 LABEL org.opencontainers.image.title="rollcall/distributed_app" org.opencontainers.image.version="${VERSION}" \
       org.opencontainers.image.description="A web application that registers itself, twice per host" \
       org.opencontainers.image.licenses="Apache-2.0"
@@ -116,7 +116,7 @@ ENTRYPOINT ["/usr/local/bin/init", "INT TERM", "node", "--disable-sigusr1", "/us
 
 # rollcall/distributed_client: the demo's client. It listens nowhere, so it has no health check.
 FROM base AS distributed_client
-ARG VERSION=0.9.0
+ARG VERSION=0.10.0
 LABEL org.opencontainers.image.title="rollcall/distributed_client" org.opencontainers.image.version="${VERSION}" \
       org.opencontainers.image.description="Demo client that discovers the application through the catalog and DNS" \
       org.opencontainers.image.licenses="Apache-2.0"
@@ -147,7 +147,7 @@ RUN has_recent_nft() { printf '%s\n' 'nftables v1.1.3' "$(nft --version)" | sort
 FROM network-tools AS network
 COPY compose/image/install-backup-tools /usr/local/lib/rollcall/
 RUN command -v restic-rest-server >/dev/null || sh /usr/local/lib/rollcall/install-backup-tools
-ARG VERSION=0.9.0
+ARG VERSION=0.10.0
 LABEL org.opencontainers.image.title="rollcall/network" org.opencontainers.image.version="${VERSION}" \
       org.opencontainers.image.description="Connects the containers of all hosts in one private network" \
       org.opencontainers.image.licenses="Apache-2.0" com.centurylinklabs.watchtower.enable="false"
@@ -169,7 +169,7 @@ RUN set -e; \
       apt-get install -y --no-install-recommends ca-certificates curl jq keepalived; \
       rm -rf /var/lib/apt/lists/*; \
     fi
-ARG VERSION=0.9.0
+ARG VERSION=0.10.0
 LABEL org.opencontainers.image.title="rollcall/entry" org.opencontainers.image.version="${VERSION}" \
       org.opencontainers.image.description="Moves the address of the websites to a healthy proxy" \
       org.opencontainers.image.licenses="Apache-2.0" com.centurylinklabs.watchtower.enable="false"
