@@ -52,6 +52,8 @@ export class MirrorPair {
   onPause: (phase: 'begins' | 'has ended') => void = () => {}
   /** Changes when the container restarts. */
   containerStarts = 0
+  /** Set if a real process stands for the container. The owner's /proc must then have that process. */
+  containerPid = 0
   readonly #paths: readonly string[]
   #plans = 1
   #sender: MirrorSender
@@ -176,7 +178,10 @@ export class MirrorPair {
       info: async () => ({ DockerRootDir: '/var/lib/docker' }),
       containers: {
         list: async () => (host === this.owner ? [{ Id: 'db', Labels: {}, Mounts }] : []),
-        find: async (Id: string) => ({ Id, State: { Status: 'running', StartedAt: `${this.containerStarts}` } }),
+        find: async (Id: string) => ({
+          Id,
+          State: { Status: 'running', StartedAt: `${this.containerStarts}`, Pid: this.containerPid },
+        }),
       },
     }
     const context: Partial<RecoveryContext> = {
