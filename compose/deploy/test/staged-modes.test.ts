@@ -9,6 +9,7 @@ import { KeptCopies } from '../src/recovery/kept-copies.ts'
 import { diskUsage } from '../src/recovery/programs.ts'
 import { type StagedSource, Stagings } from '../src/recovery/staging.ts'
 import { put, read } from './file-site.ts'
+import { addOrder } from './sqlite-files.ts'
 import { StagingSite } from './staging-site.ts'
 
 describe('the staging of mounts with a mode', () => {
@@ -301,6 +302,20 @@ describe('the staging of mounts with a mode', () => {
       await assert.rejects(site.upload(), mentioning('"/srv/data: write-once"'))
       put(data, { PG_VERSION: '17' })
       await assert.rejects(site.upload(), (error: Error) => !error.message.includes('write-once'))
+    })
+
+    it('gets no such line after a pause that was too long or lacked room, if it has an SQLite database', async () => {
+      addOrder(`${data}/album/index`, 'book')
+      const withoutLine = (error: Error) =>
+        /max-pause|Free some/.test(error.message) && !/write-once/.test(error.message)
+      site.freeze = () => Promise.reject(new PauseTooLong(1000))
+      await assert.rejects(site.stage([site.source('data')], { hasWriter: true }), withoutLine)
+      site.freeze = async (work) => {
+        put(data, { large: 'x'.repeat(100_000) })
+        site.space = 0
+        return work(new AbortController().signal).then(() => 0)
+      }
+      await assert.rejects(site.stage([site.source('data')], { hasWriter: true }), withoutLine)
     })
   })
 })

@@ -151,6 +151,7 @@ describe('x-rollcall.data', () => {
     const mounts = ['./data:/data', './data/my $cache:/cache']
     matchSnapshot([
       ...faultsOf({ './data': 'write-once' }, mounts),
+      ...faultsOf({ './data': 'disposable' }, mounts),
       ...faultsOf({ './data/my $cache': 'disposable' }, mounts),
       ...faultsOf({ './data': 'write-once', './data/my $cache': 'disposable' }, mounts),
       ...faultsOf({ './data': 'write-once' }, ['./data:/data', './data/db:/var/lib/mysql']),

@@ -190,7 +190,9 @@ function overlapAdvice(inner: DeclaredMount, outer: DeclaredMount, marks: Marks)
   const unmarked = [inner, outer].find((mount) => !marks.has(mount))
   const mark = marks.get(inner) ?? marks.get(outer)
   if (unmarked === undefined || mark === undefined) return `${advice}, or give both the same mode`
-  if (obstacleToMode(unmarked, mark.mode)) return `${advice}, or remove the line "${mark.key}: ${mark.mode}"`
+  // Only a host can tell whether the mount has an SQLite database.
+  if (mark.mode === 'write-once' || obstacleToMode(unmarked, mark.mode))
+    return `${advice}, or remove the line "${mark.key}: ${mark.mode}"`
   return `${advice}, or add "${dataKeyText(unmarked)}: ${mark.mode}" if that is true of all its files`
 }
 

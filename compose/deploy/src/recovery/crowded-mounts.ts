@@ -1,5 +1,4 @@
 /** Notices when the number of files in one mount decides the length of a pause, and names the line that takes the mount out of the pause. */
-import fs from 'node:fs'
 import { posix } from 'node:path'
 import type { Millis } from 'registry/model'
 import { isWithin } from '../helper/protocol.ts'
@@ -9,6 +8,7 @@ import { pathOnHost } from '../model/host-paths.ts'
 import { isAnonymousVolume } from '../model/observed-record.ts'
 import type { RecoveryContext } from './context.ts'
 import type { DataItem } from './data-items.ts'
+import { holdsDatabase } from './database-search.ts'
 
 export interface MountCost {
   item: DataItem
@@ -21,9 +21,6 @@ export interface MountCost {
 /** From about this pause of a backup, the pauses of a mirror lengthen the interval of its rounds. */
 const noticedPauseMin: Millis = 500
 const filesMin = 20_000
-/** A database with many tables has many files too, and edits them. */
-const databaseTargets = /postgres|pgdata|mysql|mariadb|mongo|clickhouse|elasticsearch|opensearch|influx|cassandra/i
-const databaseFiles = ['PG_VERSION', 'ibdata1', 'WiredTiger', 'nodes', 'CURRENT']
 
 /**
  * @param pause the measured pause, or its limit if the pause was too long
@@ -36,7 +33,7 @@ export async function crowdedMountOf(
   pause: Millis,
 ): Promise<string | undefined> {
   const crowded = costs.find(({ files, duration }) => files >= filesMin && duration > pause / 2)
-  if (pause < noticedPauseMin || !crowded || holdsDatabase(context, crowded.item)) return undefined
+  if (pause < noticedPauseMin || !crowded || (await holdsDatabase(context, crowded.item))) return undefined
   const { item, files } = crowded
   // A rounded number keeps the text the same from one pause to the next.
   const count = Number(files.toPrecision(1)).toLocaleString('en-US')
@@ -50,10 +47,6 @@ export function writeOnceRemedyOf(context: RecoveryContext, project: string, ite
     ? `add "${dataKeyText({ name: key })}: write-once" to ${settingsKey}.data`
     : `give the volume a name, and mark it as write-once in ${settingsKey}.data`
 }
-
-export const holdsDatabase = ({ root }: RecoveryContext, { name, place }: DataItem): boolean =>
-  databaseTargets.test(name) ||
-  databaseFiles.some((file) => fs.lstatSync(`${root}${place.path}/${file}`, { throwIfNoEntry: false }))
 
 /** As the Compose file names the mount. Undefined for an anonymous volume. */
 function composeNameOf({ files }: RecoveryContext, project: string, item: DataItem): string | undefined {

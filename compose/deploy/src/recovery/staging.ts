@@ -11,8 +11,9 @@ import type { ContainerDetails } from '../model/docker-shapes.ts'
 import { messageOf } from '../model/errors.ts'
 import { BackupViews, type View, type ViewedItem } from './backup-views.ts'
 import type { RecoveryContext } from './context.ts'
-import { crowdedMountOf, holdsDatabase, writeOnceRemedyOf } from './crowded-mounts.ts'
+import { crowdedMountOf, writeOnceRemedyOf } from './crowded-mounts.ts'
 import { type DataItem, hasReliableTimes } from './data-items.ts'
+import { holdsDatabase } from './database-search.ts'
 import { createEmptyCopy } from './empty-copy.ts'
 import { Freezer, PauseTooLong } from './freezer.ts'
 import { KeptCopies, type KeptCopy } from './kept-copies.ts'
@@ -22,6 +23,16 @@ import type { CopyRules } from './staged-copy.ts'
 import { isForeign } from './trees/foreign-entries.ts'
 
 export class NoRoomForCopy extends Error {}
+
+/** Has no advice yet, because the search for a database must not run in the pause. */
+class CopiesDoNotFit extends NoRoomForCopy {
+  readonly copies: readonly KeptCopy[]
+
+  constructor(message: string, copies: readonly KeptCopy[]) {
+    super(message)
+    this.copies = copies
+  }
+}
 
 /**
  * - `frozen` is copied during the pause.
@@ -141,6 +152,8 @@ export class Stagings {
     } catch (error) {
       const advice = error instanceof PauseTooLong ? await this.#pauseAdvice(copies, request) : undefined
       await this.#release(parts, (copy) => (advice ? this.#copies.keep(copy) : this.#copies.drop(copy)))
+      if (error instanceof CopiesDoNotFit)
+        throw new NoRoomForCopy(error.message + (await this.#writeOnceAdvice(error.copies, ({ size }) => size)))
       if (/no space left|quota exceeded/i.test(messageOf(error)))
         throw new NoRoomForCopy(`a disk of ${this.#context.host} became full during the copy. Free some space`, {
           cause: error,
@@ -250,8 +263,9 @@ export class Stagings {
     if (needed > usableSpace(directory)) await this.#copies.dropIdle(({ device }) => device === dev)
     const usable = usableSpace(directory)
     if (needed <= usable) return usable
-    throw new NoRoomForCopy(
-      `the temporary copy needs ${sizeText(needed)} in ${placeOf(root, directory.slice(root.length)).mountPoint} on ${host}, which can spare only ${sizeText(usable)}. Free some space${this.#writeOnceAdvice(copies, ({ size }) => size)}`,
+    throw new CopiesDoNotFit(
+      `the temporary copy needs ${sizeText(needed)} in ${placeOf(root, directory.slice(root.length)).mountPoint} on ${host}, which can spare only ${sizeText(usable)}. Free some space`,
+      copies,
     )
   }
 
@@ -261,13 +275,13 @@ export class Stagings {
     const crowding = (await Promise.all(copies.map((copy) => this.#crowdingOf(copy, limit)))).find(Boolean)
     return crowding
       ? `${failure}: ${crowding}. Otherwise raise ${remedy}`
-      : `${failure}. Raise ${remedy}${this.#writeOnceAdvice(copies, ({ content }) => content.cost.duration)}`
+      : `${failure}. Raise ${remedy}${await this.#writeOnceAdvice(copies, ({ content }) => content.cost.duration)}`
   }
 
   /** A further sentence about the copy with the highest cost; '' for a database or a single file. */
-  #writeOnceAdvice(copies: readonly KeptCopy[], costOf: (copy: KeptCopy) => number): string {
+  async #writeOnceAdvice(copies: readonly KeptCopy[], costOf: (copy: KeptCopy) => number): Promise<string> {
     const { item, project } = copies.reduce((one, other) => (costOf(other) > costOf(one) ? other : one))
-    if (item.place.type !== 'directory' || holdsDatabase(this.#context, item)) return ''
+    if (item.place.type !== 'directory' || (await holdsDatabase(this.#context, item))) return ''
     return `. If the files in ${item.title} are added and deleted, but not edited, ${writeOnceRemedyOf(this.#context, project, item)}`
   }
 

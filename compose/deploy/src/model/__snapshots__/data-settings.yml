@@ -35,7 +35,8 @@ x-rollcall.data refuses a mode that does not fit the mount:
     - 'x-rollcall.data cannot have "/var/log: disposable", because /var/log is a system path, which Rollcall never copies. Remove the line, or mount a directory of its own.'
     - 'x-rollcall.data cannot have "./conf: write-once", because no container writes to ./conf, so "up" copies it from this machine to the hosts. Remove the line.'
 x-rollcall.data refuses overlapping mounts with different modes:
-  - - "./data/my $cache (no mode) is inside ./data (write-once), but mounts that overlap need the same mode in x-rollcall.data. Move ./data/my $cache out of ./data, or add \"'./data/my $$cache': write-once\" if that is true of all its files."
+  - - './data/my $cache (no mode) is inside ./data (write-once), but mounts that overlap need the same mode in x-rollcall.data. Move ./data/my $cache out of ./data, or remove the line "./data: write-once".'
+    - "./data/my $cache (no mode) is inside ./data (disposable), but mounts that overlap need the same mode in x-rollcall.data. Move ./data/my $cache out of ./data, or add \"'./data/my $$cache': disposable\" if that is true of all its files."
     - './data/my $cache (disposable) is inside ./data (no mode), but mounts that overlap need the same mode in x-rollcall.data. Move ./data/my $cache out of ./data, or add "./data: disposable" if that is true of all its files.'
     - ./data/my $cache (disposable) is inside ./data (write-once), but mounts that overlap need the same mode in x-rollcall.data. Move ./data/my $cache out of ./data, or give both the same mode.
     - './data/db (no mode) is inside ./data (write-once), but mounts that overlap need the same mode in x-rollcall.data. Move ./data/db out of ./data, or remove the line "./data: write-once".'
