@@ -53,6 +53,7 @@ export const testRows: readonly TestRow[] = [
   ['compose/deploy/test/shared-{data,failover}', 'ci', 'deploy', 20],
   ['compose/deploy/test/marked-{moves,restores}', 'ci', 'deploy', 15],
   ['compose/deploy/test/mirror-power-cuts', 'ci', 'deploy', 60],
+  ['compose/deploy/test/slow-writes', 'ci', 'deploy', 30],
   ['compose/deploy/test/{checkouts,drain,move,open-cluster}', 'ci', 'deploy', 15],
   ['compose/deploy/test/{backup-moments,project-protection,restore-faults}', 'ci', 'deploy', 15],
   ['compose/deploy/test/{backup-modes,staged-modes}', 'ci', 'deploy', 15],

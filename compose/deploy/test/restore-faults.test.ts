@@ -6,6 +6,7 @@ import { advisedCommands, offeredTimes } from './advice.ts'
 import { put } from './file-site.ts'
 import { ProjectBench } from './project-bench.ts'
 import type { ProjectFile, ServiceEntry } from './project-file.ts'
+import { noWriters } from './staging-site.ts'
 
 const db: ServiceEntry = { image: 'db:1', backup: '1h', volumes: ['data:/data'] }
 const web: ServiceEntry = { backup: '1h', volumes: ['uploads:/data'] }
@@ -119,7 +120,13 @@ describe('a kept copy', () => {
       for (const mode of [0o4755, 0o755]) {
         fs.chmodSync(`${base}/data/file`, mode)
         const spareMemory = { bytes: 0 }
-        await copy.begin({ excluded: [], hasReliableTimes: true, spareMemory, requireRoom: async () => 1e12 })
+        await copy.begin({
+          excluded: [],
+          hasReliableTimes: true,
+          writers: noWriters,
+          spareMemory,
+          requireRoom: async () => 1e12,
+        })
         await copy.finalPass()
         await copy.complete()
       }

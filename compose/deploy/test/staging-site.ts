@@ -9,6 +9,9 @@ import type { DataItem } from '../src/recovery/data-items.ts'
 import type { Freezer } from '../src/recovery/freezer.ts'
 import { RecoveryFiles } from '../src/recovery/recovery-files.ts'
 import { type StagedBackup, type StagedSource, Stagings } from '../src/recovery/staging.ts'
+import type { Writers } from '../src/recovery/writers.ts'
+
+export const noWriters: Writers = { root: '', find: async () => [] }
 
 export class StagingSite {
   readonly root: string
@@ -28,6 +31,7 @@ export class StagingSite {
     const context: Partial<RecoveryContext> = {
       root,
       host: 'host1',
+      engine: { containers: { list: async () => [] } } as unknown as RecoveryContext['engine'],
       files: new RecoveryFiles(root),
       usableSpace: () => this.space,
       now: Date.now,

@@ -10,9 +10,10 @@ import { nameOf, toBuffer, toBytes } from '../helper/protocol.ts'
 import { Fingerprints, fingerprintOf } from './fingerprints.ts'
 import type { LocalFiles } from './local-files.ts'
 import { type Change, ChangeWriter, type Sink, type Source } from './trees/changes.ts'
-import type { IsSettled } from './trees/settled-stamps.ts'
 import { inodeOf, type ListedEntry, listedEntryOf, metadataOf, readAttributes } from './trees/tree.ts'
 import { type FoundEntry, nativePath, unlessVanished, type WalkSettings, walkTree } from './trees/walk.ts'
+
+export type IsStampSettled = (entry: Pick<ListedEntry, 'changedAt' | 'mode'>, fingerprint: bigint) => boolean
 
 interface CopyPassSettings extends WalkSettings {
   /** The path of the copy, as a string of bytes. */
@@ -20,7 +21,7 @@ interface CopyPassSettings extends WalkSettings {
   files: LocalFiles
   known: Fingerprints
   hasReliableTimes: boolean
-  isSettled: IsSettled
+  isSettled: IsStampSettled
   /** Gets the changes that leave a new mtime, by which a later pass notices them if this pass is abandoned. */
   sink: Sink
   /** Gets the last changes of a slice. The writer must then finish. */
@@ -83,7 +84,7 @@ export class CopyPass {
     await visitEntries()
     this.#parent = outer
     for (const name of directory.surplus) await this.#writer.add(['remove', `${path}/${name}`])
-    const fingerprint = this.#fingerprintOf(found)
+    const fingerprint = copyFingerprintOf(found, this.#settings.hasReliableTimes)
     if (!directory.isDisturbed && directory.surplus.size === 0 && this.#isKnown(fingerprint, found, copy))
       this.#remember(fingerprint, found)
     else await this.#change(found, fingerprint, 'kept')
@@ -102,7 +103,7 @@ export class CopyPass {
     }
     const own = copy && !this.#usedInodes.has(copy.ino) ? copy : undefined
     if (own && own.nlink > 1) this.#usedInodes.add(own.ino)
-    const fingerprint = this.#fingerprintOf(found)
+    const fingerprint = copyFingerprintOf(found, this.#settings.hasReliableTimes)
     const isKnown = this.#isKnown(fingerprint, found, own) && own?.size === stats.size
     let source: Source | undefined = isKnown ? 'kept' : 'new'
     if (stats.isFile() && !(isKnown && this.#settings.hasReliableTimes))
@@ -184,7 +185,7 @@ export class CopyPass {
     for (const [at, { listed, fingerprint }] of changed.entries()) {
       const attributes = allAttributes[at]
       if (attributes === undefined) this.#noteVanished(listed.paths[0])
-      else if (isSettled(listed)) this.fingerprints.add(fingerprint)
+      else if (isSettled(listed, fingerprint)) this.fingerprints.add(fingerprint)
       if (attributes) last.push(putOf(listed, attributes, 'kept'))
     }
     await this.#writer.flush()
@@ -192,12 +193,8 @@ export class CopyPass {
   }
 
   #remember(fingerprint: bigint, { stats }: FoundEntry): void {
-    if (this.#settings.isSettled({ changedAt: Number(stats.ctimeMs) })) this.fingerprints.add(fingerprint)
-  }
-
-  /** What a pass has noted without a flush says nothing about the content. */
-  #fingerprintOf({ path, stats }: FoundEntry): bigint {
-    return fingerprintOf(`${this.#settings.hasReliableTimes} ${path}`, stats)
+    const entry = { changedAt: Number(stats.ctimeMs), mode: Number(stats.mode) }
+    if (this.#settings.isSettled(entry, fingerprint)) this.fingerprints.add(fingerprint)
   }
 
   /** A copy that an abandoned pass has written to has another mtime. */
@@ -210,6 +207,10 @@ export class CopyPass {
     if (isStrict) throw new Error(`another program has replaced ${top}${toBuffer(path)} during the copy`)
   }
 }
+
+/** What a pass has noted without reliable times says nothing about the content. */
+export const copyFingerprintOf = ({ path, stats }: FoundEntry, hasReliableTimes: boolean): bigint =>
+  fingerprintOf(`${hasReliableTimes} ${path}`, stats)
 
 const putOf = (listed: ListedEntry, attributes: string, source: Source): Change => [
   'put',

@@ -4,6 +4,7 @@ import { once } from 'node:events'
 import fs from 'node:fs'
 import { until } from '../../../../test/until.ts'
 import { put, read } from '../../test/file-site.ts'
+import { noWriters } from '../../test/staging-site.ts'
 import { contentAt, placeOf } from '../helper/moves/survey.ts'
 import { StagedCopy } from './staged-copy.ts'
 
@@ -32,7 +33,13 @@ describe('a staged copy', () => {
     fs.rmSync(base, { recursive: true })
   })
 
-  const rules = { excluded: [], hasReliableTimes: true, spareMemory: { bytes: 1e9 }, requireRoom: async () => 1e12 }
+  const rules = {
+    excluded: [],
+    hasReliableTimes: true,
+    writers: noWriters,
+    spareMemory: { bytes: 1e9 },
+    requireRoom: async () => 1e12,
+  }
   const shell = (script: string, cwd = `${base}/data`) => execFileSync('sh', ['-ec', script], { cwd, encoding: 'utf8' })
   const python = (program: string, cwd = `${base}/data`) =>
     execFileSync('python3', ['-c', `import os\n${program}`], { cwd, encoding: 'utf8' })

@@ -9,19 +9,22 @@ import { posix } from 'node:path'
 import { PassThrough } from 'node:stream'
 import { Channel } from '../helper/channel.ts'
 import { toBuffer, toBytes } from '../helper/protocol.ts'
-import { CopyPass } from './copy-pass.ts'
+import { CopyPass, copyFingerprintOf, type IsStampSettled } from './copy-pass.ts'
 import type { MountCost } from './crowded-mounts.ts'
 import { Fingerprints } from './fingerprints.ts'
 import { LocalFiles, type LocalSettings } from './local-files.ts'
 import { removePaths, runProgram } from './programs.ts'
 import { CopyWriter } from './trees/apply-changes.ts'
-import { type IsSettled, quietUntilNow, settleAll } from './trees/settled-stamps.ts'
+import { quietUntilNow, settleTree } from './trees/settled-stamps.ts'
+import { isFile } from './trees/tree.ts'
+import type { Writers } from './writers.ts'
 
 export interface CopyRules extends Pick<LocalSettings, 'requireRoom'> {
   /** Paths inside the original that are neither copied nor touched. */
   excluded: readonly string[]
   /** Whether each write after a flush updates the ctime. Otherwise a pass compares the content of all files. */
   hasReliableTimes: boolean
+  writers: Writers
   /** For changes that are written after the freeze. The copies of one freeze share it. */
   spareMemory: { bytes: number }
 }
@@ -45,7 +48,7 @@ export class StagedCopy {
   #rules!: CopyRules
   #clonePaths: string[] | undefined
   #known = new Fingerprints()
-  #isSettled: IsSettled = () => false
+  #isSettled: IsStampSettled = () => false
   #precopyCount = 0
   /** The changes that the last pass has left to `complete`. */
   #batches: Batch[] = []
@@ -67,12 +70,12 @@ export class StagedCopy {
     this.#precopyCount = 0
     this.cost = { files: 0, duration: 0 }
     this.#clonePaths ??= await this.#createClonePaths()
-    await this.#flushOriginal()
+    await this.#settle()
   }
 
   /** Copies while the service runs. */
   async precopy(): Promise<void> {
-    if (this.#precopyCount++ > 0) await this.#flushOriginal()
+    if (this.#precopyCount++ > 0) await this.#settle()
     await this.#read(false)
     await this.complete()
   }
@@ -106,8 +109,24 @@ export class StagedCopy {
     return removePaths([this.#top])
   }
 
-  async #flushOriginal(): Promise<void> {
-    this.#isSettled = this.#rules.hasReliableTimes ? await settleAll(this.#original) : quietUntilNow()
+  /** Waits for the writes of the files that the copy does not know, so the pause never has to. */
+  async #settle(): Promise<void> {
+    const { excluded, hasReliableTimes, writers } = this.#rules
+    if (!hasReliableTimes) {
+      this.#isSettled = quietUntilNow()
+      return
+    }
+    const known = this.#known
+    const settled = new Fingerprints()
+    const isQuiet = await settleTree({
+      top: this.#original,
+      excluded,
+      writers,
+      isKnown: (found) => known.has(copyFingerprintOf(found, true)),
+      onSettled: (found) => settled.add(copyFingerprintOf(found, true)),
+    })
+    this.#isSettled = (entry, fingerprint) =>
+      isQuiet(entry) && (!isFile(entry) || known.has(fingerprint) || settled.has(fingerprint))
   }
 
   /** A scattered write can wait for the disk, so the final pass holds as many changes in memory as it may. */

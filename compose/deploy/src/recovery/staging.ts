@@ -21,6 +21,7 @@ import { type LinkedData, LinkTrees, linksFolder } from './links/link-trees.ts'
 import { diskUsage } from './programs.ts'
 import type { CopyRules } from './staged-copy.ts'
 import { isForeign } from './trees/foreign-entries.ts'
+import { writersOf } from './writers.ts'
 
 export class NoRoomForCopy extends Error {}
 
@@ -241,7 +242,14 @@ export class Stagings {
     hasReliableTimes: boolean,
     spareMemory = { bytes: 0 },
   ): CopyRules {
-    return { excluded, hasReliableTimes, spareMemory, requireRoom: (bytes) => this.#requireRoom([copy], bytes) }
+    const writers = writersOf(this.#context, [copy.item])
+    return {
+      excluded,
+      hasReliableTimes,
+      writers,
+      spareMemory,
+      requireRoom: (bytes) => this.#requireRoom([copy], bytes),
+    }
   }
 
   /** A pass keeps the outdated files until its end, so even a kept copy may need its whole size again. */

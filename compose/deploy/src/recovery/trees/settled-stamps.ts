@@ -1,48 +1,78 @@
 /**
  * Decides which stamps a pass may trust. A stamp is settled if any later change gives the entry another stamp.
  *
- * That holds if the entry was flushed, and had been quiet for a while before the flush. After a flush, even a write through mmap updates the
- * ctime. Stamps are compared for equality, so a step of the clock between passes does no harm.
+ * Linux sets the ctime when a write begins, and neither a flush nor the freezer waits for a direct write. So the stamp of a file is settled
+ * only after these steps, in this order:
+ * 1. The ctime is old enough that a further write gets another ctime.
+ * 2. The writes that have begun have ended.
+ * 3. The file is flushed. After a flush, even a write through mmap updates the ctime.
+ *
+ * Only then may the pass read the file. Stamps are compared for equality, so a step of the clock between passes does no harm.
  */
 import fs from 'node:fs'
 import { promisify } from 'node:util'
 import type { Millis } from 'registry/model'
+import { toBytes } from '../../helper/protocol.ts'
+import { findDirectWrites } from '../direct-writes.ts'
 import { flushFileSystem, separateFlushesMax } from '../programs.ts'
 import type { Writers } from '../writers.ts'
-import { isFile, type ListedEntry, type Listing, openFile } from './tree.ts'
+import { type SystemCall, systemCalls } from './system-calls.ts'
+import { isFile, type ListedEntry, type Listing, listedEntryOf, openFile } from './tree.ts'
+import { type FoundEntry, type WalkSettings, walkTree } from './walk.ts'
 
 export type IsSettled = (entry: Pick<ListedEntry, 'changedAt'>) => boolean
 
+interface TreeSettling extends Pick<WalkSettings, 'top' | 'excluded'> {
+  writers: Writers
+  /** Whether the stamp of this file was settled earlier. */
+  isKnown(found: FoundEntry): boolean
+  /** Gets each further file whose stamp is settled when the function returns. */
+  onSettled(found: FoundEntry): void
+}
+
 /** Some file systems round their times. */
 const timeSlack: Millis = 2000
+const sliceSize = 2000
 
-/** Flushes the whole file system, so the result also judges the entries of later listings. */
-export async function settleAll(top: string): Promise<IsSettled> {
+/** Settles the quiet entries among these entries. No other entry is settled. Never call this during a pause. */
+export async function settleListed(
+  top: string,
+  entries: Listing,
+  writers: Writers,
+): Promise<(listed: ListedEntry) => boolean> {
   const isQuiet = quietUntilNow()
+  const quiet = entries.filter(isQuiet)
+  const files = await awaitWrites(top, quiet.filter(isFile), writers)
+  const flushed = await flush(top, files)
+  const settled = new Set([...quiet.filter((listed) => !isFile(listed)), ...flushed])
+  return (listed) => settled.has(listed) && isQuiet(listed)
+}
+
+/**
+ * Settles the quiet files of a whole tree, in slices. Never call this during a pause.
+ * @returns whether an entry was quiet. A file must also be known, or have been passed to `onSettled`
+ */
+export async function settleTree({ top, excluded, writers, isKnown, onSettled }: TreeSettling): Promise<IsSettled> {
+  const isQuiet = quietUntilNow()
+  const slice = new Map<ListedEntry, FoundEntry>()
+  const endSlice = async (): Promise<void> => {
+    for (const listed of await awaitWrites(top, [...slice.keys()], writers)) onSettled(slice.get(listed) as FoundEntry)
+    slice.clear()
+  }
+  const visit = (found: FoundEntry): Promise<void> | undefined => {
+    if (!found.stats.isFile() || isKnown(found)) return undefined
+    const listed = listedEntryOf(found)
+    if (isQuiet(listed)) slice.set(listed, found)
+    return slice.size >= sliceSize ? endSlice() : undefined
+  }
+  const walk = { top, excluded, isStrict: false, signal: undefined }
+  await walkTree(walk, { directory: (_found, visitEntries) => visitEntries(), other: visit })
+  await endSlice()
   await flushFileSystem(top)
   return isQuiet
 }
 
-/** Flushes only the quiet files among these entries, unless they are many. No other entry is settled. */
-export async function settleListed(
-  top: string,
-  entries: Listing,
-  _writers: Writers,
-): Promise<(listed: ListedEntry) => boolean> {
-  const isQuiet = quietUntilNow()
-  const flushed = new Set(entries.filter(isQuiet))
-  const files = [...flushed].filter(isFile)
-  if (files.length > separateFlushesMax) await flushFileSystem(top)
-  else
-    for (const listed of files) {
-      const file = openFile(top, listed.paths[0], listed.inode)
-      if (file === undefined) flushed.delete(listed)
-      else await promisify(fs.fdatasync)(file).finally(() => fs.closeSync(file))
-    }
-  return (listed) => flushed.has(listed) && isQuiet(listed)
-}
-
-/** Without a flush, a settled stamp vouches for the metadata, but not for the content. */
+/** Without the other steps, a quiet stamp vouches for the metadata, but not for the content. */
 export function quietUntilNow(): IsSettled {
   const monotonic = performance.now()
   let wall = Date.now()
@@ -51,4 +81,34 @@ export function quietUntilNow(): IsSettled {
     wall = Math.min(wall, Date.now() - (performance.now() - monotonic))
     return changedAt < wall - timeSlack
   }
+}
+
+/**
+ * On ext4, the wait for direct writes opens the file for writing. A program that watches the directory would take the closing for the end of
+ * an upload, so only the files that need this wait get it.
+ * @returns the files whose earlier writes have certainly ended
+ */
+async function awaitWrites(top: string, files: Listing, writers: Writers): Promise<Listing> {
+  if (files.length === 0) return []
+  const mayWriteDirectly = await findDirectWrites(writers)
+  const callOf = (file: ListedEntry): SystemCall => [
+    file.size > 0 && mayWriteDirectly(file) ? 'await-direct' : 'await',
+    toBytes(top) + file.paths[0],
+    file.inode,
+  ]
+  const results = await systemCalls(files.map(callOf))
+  return files.filter((_file, at) => results[at] === 'ended')
+}
+
+/** Leaves other files alone, unless the list is long. @returns the files that still exist */
+async function flush(top: string, files: Listing): Promise<Listing> {
+  if (files.length > separateFlushesMax) return flushFileSystem(top).then(() => files)
+  const flushed: ListedEntry[] = []
+  for (const listed of files) {
+    const file = openFile(top, listed.paths[0], listed.inode)
+    if (file === undefined) continue
+    await promisify(fs.fdatasync)(file).finally(() => fs.closeSync(file))
+    flushed.push(listed)
+  }
+  return flushed
 }
