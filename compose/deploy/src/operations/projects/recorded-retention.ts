@@ -103,6 +103,6 @@ async function releaseWarnings(
     .filter((host) => !knowing.includes(host) && (involved?.includes(host.name) ?? true))
     .map(
       ({ name }) =>
-        `${name} runs an older release, which ignores ${key}. The backups that ${name} receives, or sends to a further target, reach back only two to three weeks. Upgrade the host with "docker rollcall upgrade", and run "docker rollcall compose up -d".`,
+        `${name} runs an older release, which ignores ${key}. The backups that ${name} receives, or sends to a further target, reach back only two to three weeks. Upgrade the host with "docker rollcall host upgrade", and run "docker rollcall compose up -d".`,
     )
 }
