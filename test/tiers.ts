@@ -65,6 +65,7 @@ export const testRows: readonly TestRow[] = [
   ['compose/deploy/test/{backup-ls,keep-backups,lying-dates}', 'ci', 'deploy', 5],
   ['compose/deploy/test/{backup-remove,receiver-room}', 'ci', 'deploy', 4],
   ['compose/deploy/test/{mirror-commands,mirror-libraries,mirror-settings,mirrors}', 'ci', 'deploy', 20],
+  ['compose/deploy/test/{takeover-copies,handovers}', 'ci', 'deploy', 20],
   [
     'compose/deploy/test/{backups,cleanup,deployed-jobs,failover,jobs,project-restores,pruned-backups,redundant-copies,restored-jobs}',
     'ci',

@@ -82,10 +82,11 @@ describe('the commands for a unit with a mirror', function () {
       assert.equal(bench.stored, 'mirrored mirrored')
     })
 
-    it('uses a backup that is newer than the mirror', async () => {
+    it('uses a backup that is minutes newer than the mirror', async () => {
       await bench.protect()
       await untilMirrored()
       breakRounds()
+      bench.time += 180_000
       bench.store('backed-up')
       await bench.expect('backup now shop')
       bench.cutPower('host1')

@@ -111,15 +111,6 @@ describe('the mirror of a unit', function () {
     assertMentions(await bench.during(bench.expect('failover --yes shop', 1)), 'neither rounds nor backups')
   })
 
-  it('gives way to a newer backup', async () => {
-    await bench.protect()
-    bench.mirrorLinks.byteLimit = 0
-    await bench.pass(2)
-    await bench.expect('backup now shop')
-    await loseOwner()
-    assert.equal(bench.stored, 'later later')
-  })
-
   it("gives way to a backup from after an update, although the owner's clock is behind", async () => {
     bench.clockErrors.host1 = -2 * minute
     await bench.protect()
@@ -149,26 +140,6 @@ describe('the mirror of a unit', function () {
     await loseOwner()
     assert.equal(bench.stored, 'later later')
     assert.equal(bench.readFile('web', '/media/index.html'), 'deployed')
-  })
-
-  it('makes room for the download of a newer backup', async () => {
-    await bench.protect()
-    bench.mirrorLinks.byteLimit = 0
-    await bench.pass(2)
-    await bench.expect('backup now shop')
-    Object.defineProperty(bench.space, 'host2', { get: () => (bench.mirrorCopiesOn('host2').length > 0 ? 1 : 1e9) })
-    await loseOwner()
-    assert.equal(bench.stored, 'later later')
-  })
-
-  it('takes the place of a newer backup if the disk is full', async () => {
-    await bench.protect()
-    bench.mirrorLinks.byteLimit = 0
-    await bench.pass(2)
-    await bench.expect('backup now shop')
-    bench.space.host2 = 0
-    await loseOwner()
-    assert.equal(bench.stored, 'saved saved')
   })
 
   it('keeps the identity of a directory inside another mount', async () => {
@@ -350,6 +321,7 @@ describe('the mirror of a unit', function () {
     })
 
     it('sets its copy aside when the standby starts from a backup of the new data', async () => {
+      bench.time += 3 * minute
       await bench.expect('backup now shop')
       bench.cutPower('host1')
       await bench.during(bench.expect('failover --yes shop'))
@@ -359,13 +331,13 @@ describe('the mirror of a unit', function () {
       assert.deepEqual(bench.allContents('host2').sort(), ['empty', 'later', 'saved'])
     })
 
-    it('keeps its copy although the download of the new data needs that room', async () => {
+    it('starts the unit if the download of the new data needs its room', async () => {
+      bench.time += 3 * minute
       await bench.expect('backup now shop')
-      const { id } = bench.momentOn('host2')!
       Object.defineProperty(bench.space, 'host2', { get: () => (bench.mirrorCopiesOn('host2').length > 0 ? 1 : 1e9) })
       bench.cutPower('host1')
-      assertMentions(await bench.during(bench.expect('failover --yes shop', 1)), 'Free some space')
-      assert.equal(bench.momentOn('host2')?.id, id)
+      await bench.during(bench.expect('failover --yes shop'))
+      assert.equal(bench.stored, 'saved saved')
     })
 
     it('sets its former copy aside when the user accepts the new data', async () => {

@@ -53,7 +53,27 @@ export interface Ownership {
   lastRound?: string | undefined
   /** Read this field with `currentMirror`. */
   mirror?: MirrorState | undefined
+  /** Set from an automatic takeover until the service has started. Read this field with `oldestAllowedData`. */
+  lossLimit?: LossLimit | undefined
 }
+
+/** What `max-data-loss` allows in one takeover. */
+interface LossLimit {
+  /** Release 0.9.0 keeps unknown fields, so the limit counts only in this epoch. */
+  epoch: number
+  /** By the new owner's wall clock. */
+  notBefore: Millis
+}
+
+/** The time of the oldest data from which the new owner may start. 0 for a takeover that a user has commanded. */
+export const oldestAllowedData = ({ lossLimit, epoch }: Ownership): Millis =>
+  lossLimit?.epoch === epoch ? lossLimit.notBefore : 0
+
+/** A mirror is in place at once, while a backup takes time and room, and may turn out to be damaged. */
+const backupLeadMax: Millis = 120_000
+
+/** Whether a takeover tries a backup before a usable mirror. */
+export const outdatesMirror = (backupAt: Millis, mirrorAt: Millis): boolean => backupAt - mirrorAt > backupLeadMax
 
 /** What the owner has measured. The owner rounds the values, so that steady rounds change nothing in the key. */
 export interface MirrorState {
@@ -158,9 +178,11 @@ const hasUnitFields = ({
   stopped,
   takeoverAfter = 0,
   outdatedCounter = 0,
+  lossLimit,
 }: Record<string, unknown>): boolean =>
   isNameList(members) &&
   isNameList(stopped) &&
+  (lossLimit === undefined || hasFields({ ...lossLimit }, { epoch: 'number', notBefore: 'number' })) &&
   hasFields({ takeoverAfter, outdatedCounter }, { takeoverAfter: 'number', outdatedCounter: 'number' })
 
 function isMirrorState(value: unknown): boolean {
@@ -195,6 +217,7 @@ export const withSwappedHosts = (ownership: Ownership): Ownership => ({
   ...ownership,
   ...{ owner: ownership.standby, standby: ownership.owner, epoch: ownership.epoch + 1 },
   ...{ isArmed: false, isStarting: true, isLossless: false, isReturn: false, reason: '' },
+  lossLimit: undefined,
 })
 
 /** Rounds up, to seconds below two minutes. */

@@ -1,7 +1,14 @@
 /** The steps of `docker rollcall failover` for one unit: the checks and the plan, the change of the owner, and the wait for the standby. */
 import { newestBackupTime, recoveryService } from 'registry/backup-reports'
 import type { Millis } from 'registry/model'
-import { dataUnit, fewHostsReason, lossText, type Ownership, withSwappedHosts } from 'registry/ownership'
+import {
+  dataUnit,
+  fewHostsReason,
+  lossText,
+  type Ownership,
+  outdatesMirror,
+  withSwappedHosts,
+} from 'registry/ownership'
 import type { ContainerOnHost, Host } from '../../engine/hosts.ts'
 import { describeBackup } from '../../model/backups/backup-order.ts'
 import type { DataSet } from '../../model/backups/recovery-plan.ts'
@@ -190,8 +197,9 @@ async function swapHosts(
     interruption.signal.throwIfAborted()
     await inRegistry(() =>
       changeOwnership(registry, project, service, (ownership) => {
-        // The standby has not waited for the user's confirmation.
-        if (!running && ownership?.owner === before.standby) return ownership
+        // The standby has not waited for the user's confirmation, which accepts any loss.
+        if (!running && ownership?.owner === before.standby)
+          return ownership.lossLimit ? { ...ownership, lossLimit: undefined } : ownership
         const isUnchanged =
           ownership?.epoch === before.epoch && ownership.standby === before.standby && !ownership.isSuspended
         if (isUnchanged && (ownership.isArmed || !running || stopped))
@@ -280,9 +288,9 @@ async function describeLoss(
       ),
     ),
   )
-  if (mirror && mirror.at >= backupAt) {
-    const advice =
-      mirror.plan === ownership.plan ? '' : ` The mirror is older than the last deployment, ${migrationAdvice}.`
+  const isOfPlan = mirror?.plan === ownership.plan
+  if (mirror && (isOfPlan ? !outdatesMirror(backupAt, mirror.at) : mirror.at >= backupAt)) {
+    const advice = isOfPlan ? '' : ` The mirror is older than the last deployment, ${migrationAdvice}.`
     return {
       source: 'mirror',
       step: `Use the mirror from ${describeMirror(mirror, Date.now())}. Later changes will be missing.${advice}`,
@@ -305,8 +313,10 @@ async function describeLoss(
   const oldest = chosen.reduce((a, b) => (b.at < a.at ? b : a))
   const isOutdated = (oldest.counter ?? 0) <= (record.failovers?.[unit.service]?.outdatedCounter ?? -1)
   const advice = isOutdated ? ` The backup is older than the last update, ${migrationAdvice}.` : ''
+  const fallback =
+    mirror && isOfPlan ? ` If that fails, use the mirror from ${describeMirror(mirror, Date.now())}.` : ''
   return {
     source: 'backup',
-    step: `Use the backup from ${describeBackup(oldest, Date.now())}. Later changes will be missing.${advice}`,
+    step: `Use the backup from ${describeBackup(oldest, Date.now())}.${fallback} Later changes will be missing.${advice}`,
   }
 }

@@ -70,11 +70,13 @@ export function failoverLabelFaults(key: string, labels: Labels): string[] {
 interface StandbyCopies {
   mirrorAt: Millis | undefined
   backupAt: Millis | undefined
+  /** Whether `x-rollcall` has formed the unit. */
   mayHaveMirror: boolean
 }
 
 /**
- * Why a standby must not start from its mirror or its newest backup; '' if the standby may.
+ * Why a standby must not start from its mirror or its newest backup; '' if the standby may. One copy within the limit is enough,
+ * because an automatic takeover passes over a copy beyond the limit.
  * @param writesEnd when the owner has stopped writing at the latest, by the wall clock
  */
 export function dataObstacle(
@@ -87,9 +89,10 @@ export function dataObstacle(
   const at = Math.max(mirrorAt, backupAt)
   if (at === -Infinity) return mayHaveMirror ? noDataReason(host) : noBackupReason(host)
   const copy = at === mirrorAt ? 'mirror' : 'newest backup'
-  // A takeover would choose the copy with the later date, so the date of the other copy does not help.
+  // The same clock has dated the other copy, so that date does not help.
   if (at > now + clockStepMax) return `The clock of ${host} was set back, so the age of its ${copy} is unknown`
+  const setting = mayHaveMirror ? 'x-rollcall.max-data-loss' : lossLabel
   return writesEnd - at > lossMax
-    ? `The ${copy} on ${host} is older than the ${intervalText(lossMax)} that ${lossLabel} allows`
+    ? `The ${copy} on ${host} is older than the ${intervalText(lossMax)} that ${setting} allows`
     : ''
 }

@@ -5,6 +5,7 @@ import { parseRfc3339 } from 'registry/go-time'
 import type { Millis } from 'registry/model'
 import { type BackupJob, repositoryNameOf } from '../../model/backups/recovery-plan.ts'
 import { newestFirst, type Snapshot, snapshotOf } from '../../model/backups/snapshots.ts'
+import { entriesOf } from '../cleanup/repository-removal.ts'
 import type { RecoveryContext } from '../context.ts'
 import { type PlanWithData, type UnitPart, unitPartsOf } from '../mirror/unit-parts.ts'
 import { localRepository } from '../repositories.ts'
@@ -45,6 +46,17 @@ export class StandbyBackups {
     if (snapshots === undefined) return undefined
     const epoch = Math.min(...snapshots.map((each, at) => each.epoch - (jobs[at] as BackupJob).epoch))
     return { epoch, counter: snapshots[0]?.counter ?? 0, ...this.#timesOf(jobs, snapshots) }
+  }
+
+  /** No backup that `newest` could find is newer than this time. Needs neither restic nor a lock. */
+  lastArrival({ data }: PlanWithData): Millis {
+    const times = data.jobs.map((job) => {
+      const directory = this.#directoryOf(job)
+      const arrivalOf = (id: string): Millis =>
+        fs.statSync(`${directory}/${id}`, { throwIfNoEntry: false })?.mtimeMs ?? 0
+      return Math.max(0, ...entriesOf(directory).map(arrivalOf))
+    })
+    return Math.min(...times)
   }
 
   /** The IDs of the directories in the backup that `restore` would use. */
@@ -121,7 +133,7 @@ export class StandbyBackups {
   async #snapshotsOf(job: BackupJob): Promise<ReceivedSnapshot[]> {
     const name = repositoryNameOf(job)
     const directory = this.#directoryOf(job)
-    const listing = fs.existsSync(directory) ? fs.readdirSync(directory).join() : ''
+    const listing = entriesOf(directory).join()
     if (listing !== this.#known.get(name)?.listing) {
       const all = listing === '' ? [] : await this.#context.restic.list(localRepository(this.#context, job))
       const snapshots = all.flatMap((each) => {

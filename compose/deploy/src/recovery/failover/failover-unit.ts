@@ -217,6 +217,7 @@ export class FailoverUnit {
     const now = this.#context.clock()
     const decision = machine.decide(now, this.#facts())
     const { write = this.#ownWrite(), wantsRead, action, keepsPlaceholder } = decision
+    const isClaiming = !machine.isOwner && write?.ownership.owner === this.#context.host
     this.#noteRole()
     const { isSaved, isRoleSaved } = this.#file
     if (!isSaved || this.#steps.failures.has('save the role'))
@@ -226,7 +227,7 @@ export class FailoverUnit {
     this.#followFence(decision, now)
     this.#sendHeartbeat(now)
     if (machine.isStopping) return
-    this.#followMirror(decision, now)
+    this.#followMirror(keepsPlaceholder && !isClaiming, now)
     if (plan.isExclusive && !this.#canFence)
       this.#steps.attempt('check the kernel', intervals.retry, () => this.#checkKernel())
     this.#steps.attempt('inspect the container', intervals.inspect, () => this.#containers.inspect())
@@ -236,7 +237,9 @@ export class FailoverUnit {
     this.#watchHosts()
     // Save the standby's name before arming it. Otherwise a restarted owner could renew its lease with the previous standby.
     if (write && (write.ownership.isStarting ? isSaved : isRoleSaved || !write.ownership.isArmed))
-      this.#steps.attempt('change the owner', intervals.write, () => this.write(write.ownership, write.index))
+      this.#steps.attempt('change the owner', intervals.write, () =>
+        this.write(isClaiming ? this.#takeover.withLossLimit(write.ownership) : write.ownership, write.index),
+      )
     const isOpen = !plan.isExclusive || this.#fence.isOpenAt(now)
     const retry = (purpose: string): Millis => (this.#steps.failures.has(purpose) ? intervals.retry : 0)
     if (this.#isBusy) return
@@ -394,12 +397,9 @@ export class FailoverUnit {
   }
 
   /** Starts and stops the rounds, as the owner and as the standby. */
-  #followMirror({ write, keepsPlaceholder }: Decision, now: Millis): void {
+  #followMirror(mayStandBy: boolean, now: Millis): void {
     const { current, isOwner } = this.machine
-    const { host } = this.#context
-    const isClaiming = !isOwner && write?.ownership.owner === host
-    if (isClaiming) this.#takeover.noteClaim(write.ownership.epoch)
-    this.#mirrored = keepsPlaceholder && current?.standby === host && !isClaiming ? current : undefined
+    this.#mirrored = mayStandBy && current?.standby === this.#context.host ? current : undefined
     this.#standby?.allowRounds(this.#mirrored?.epoch)
     this.rounds?.follow(this.#roundTarget(now))
     if (!isOwner) this.#mayHaveMirror = true

@@ -1,7 +1,14 @@
 /** The new owner's side of a takeover: restores the data, and creates and starts the containers. */
 
 import type { Index, Millis } from 'registry/model'
-import { lossText, type Ownership, ownershipKey, parseOwnership, takeoversMax } from 'registry/ownership'
+import {
+  lossText,
+  type Ownership,
+  oldestAllowedData,
+  ownershipKey,
+  parseOwnership,
+  takeoversMax,
+} from 'registry/ownership'
 import { type FailoverPlan, unitNameOf } from '../../model/failover/failover-plan.ts'
 import { type OwnershipMachine, timing } from '../../model/failover/ownership-machine.ts'
 import type { FailoverContext } from '../context.ts'
@@ -37,7 +44,6 @@ export class Takeover {
   readonly #unit: UnitParts
   readonly #state: UnitState
   #start = { epoch: 0, at: 0 }
-  #claim: { epoch: number; notBefore: Millis } | undefined
 
   constructor(context: FailoverContext, unit: UnitParts) {
     this.#context = context
@@ -45,10 +51,13 @@ export class Takeover {
     this.#state = unit.file.state
   }
 
-  /** A takeover that this host has decided keeps the limit for the loss, also if its mirror fails. A user's command may exceed the limit. */
-  noteClaim(epoch: number): void {
+  /** Adds the limit on the loss to a takeover that this host has decided. The limit then also holds if the mirror fails later. */
+  withLossLimit(claim: Ownership): Ownership {
+    const { data } = this.#unit.plan
+    if (data === undefined) return claim
     const { writesEnd = this.#context.now() } = this.#state
-    this.#claim = { epoch, notBefore: writesEnd - (this.#unit.plan.data?.lossMax ?? 0) }
+    const notBefore = Math.max(1, Math.floor(writesEnd - data.lossMax))
+    return { ...claim, lossLimit: { epoch: claim.epoch, notBefore } }
   }
 
   /** Removes the containers of an earlier epoch, and sets their data aside. */
@@ -95,6 +104,7 @@ export class Takeover {
     const { data } = plan
     const isCurrent = (): boolean => machine.current?.epoch === epoch && !machine.current.isSuspended
     const { isReturn = false, isLossless, stopped = [], outdatedCounter = -1, lastRound } = machine.current ?? {}
+    const notBefore = machine.current ? oldestAllowedData(machine.current) : 0
     if (this.#start.epoch !== epoch) this.#start = { epoch, at: clock() }
     // The containers of an earlier epoch have outdated data.
     if (this.#state.containerIds.length > 0 && this.#state.createdIn !== epoch && !isReturn) await this.retire()
@@ -107,7 +117,6 @@ export class Takeover {
       this.#unit.forgetPlaceholders()
       if (data && this.#state.restoredIn !== epoch) {
         const lastCopy = isLossless ? (lastRound ? { round: lastRound } : { outdatedCounter }) : undefined
-        const notBefore = this.#claim?.epoch === epoch ? this.#claim.notBefore : 0
         const backupAt = await this.#unit.callWorker('takeData', { ...plan, data }, { epoch, lastCopy, notBefore })
         const emptyDirectories = await this.#unit.callWorker('emptyDirectories', { ...plan, data })
         Object.assign(this.#state, { backupAt, restoredIn: epoch, emptyDirectories })
@@ -141,7 +150,15 @@ export class Takeover {
     // The containers are running, so a failed write must not count as a failed start.
     await this.#unit
       .write(
-        { ...current, isStarting: false, isLossless: false, isReturn: false, lastRound: undefined, takeovers },
+        {
+          ...current,
+          isStarting: false,
+          isLossless: false,
+          isReturn: false,
+          lastRound: undefined,
+          lossLimit: undefined,
+          takeovers,
+        },
         index,
       )
       .then(

@@ -38,11 +38,6 @@ export class Mirror {
     return this.#failure !== ''
   }
 
-  /** Call only while the mirror has a moment. */
-  get isDiskFull(): boolean {
-    return this.#copiesOf(this.records.mirror).some(({ directory }) => this.#context.usableSpace(directory) <= 0)
-  }
-
   /** Runs one piece of work at a time. */
   inTurn<T>(work: () => Promise<T>): Promise<T> {
     return this.#queues.run('', work)

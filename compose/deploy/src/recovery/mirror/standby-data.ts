@@ -1,6 +1,8 @@
 /** What a standby could start its units from: the mirrors, and the backups that it has received. Runs in the worker. */
 import type { Duplex } from 'node:stream'
+import { setTimeout as pause } from 'node:timers/promises'
 import type { Millis } from 'registry/model'
+import { outdatesMirror } from 'registry/ownership'
 import { messageOf } from '../../model/errors.ts'
 import type { StandbyBackup, StandbyBackups } from '../backups/standby-backups.ts'
 import type { RecoveryContext } from '../context.ts'
@@ -46,6 +48,21 @@ interface Gate extends ExpectedRounds {
   connection?: AbortController | undefined
 }
 
+/** The last result of a listing of the backups. */
+interface BackupListing {
+  plan: string
+  result: Pick<StandbyState, 'backup' | 'backupFailure'>
+  pending?: Promise<void> | undefined
+}
+
+interface MirrorChoice {
+  moment: MirrorMoment
+  /** Whether the takeover uses the mirror only after a newer backup has failed. */
+  isFallback: boolean
+}
+
+/** A takeover waits for a call of `standBy`, and does not need restic for a mirror. */
+const listingTimeout: Millis = 1000
 /** If the new owner's first backup takes longer, the old data stays, and all data travels. */
 const firstBackupTimeout: Millis = 1_800_000
 
@@ -55,6 +72,8 @@ export class StandbyData {
   readonly #mirrors = new Map<string, Mirror>()
   /** By project. */
   readonly #gates = new Map<string, Gate>()
+  /** By project. */
+  readonly #listings = new Map<string, BackupListing>()
   #listening: Promise<void> | undefined
 
   constructor(context: RecoveryContext, backups: StandbyBackups) {
@@ -65,9 +84,7 @@ export class StandbyData {
   /** Call every few seconds. @param source undefined for a service with labels */
   async standBy(plan: PlanWithData, source: MirrorSource | undefined): Promise<StandbyState> {
     const gate = source && this.#open(plan, source)
-    const [newest] = await Promise.allSettled([this.#backups.newest(plan)])
-    const backup = newest.status === 'fulfilled' ? newest.value : undefined
-    const backupFailure = newest.status === 'rejected' ? messageOf(newest.reason) : undefined
+    const { backup, backupFailure } = await this.#newestBackup(plan)
     if (!source || !gate) return { backup, backupFailure, acceptsRounds: false }
     await this.#listen()
     const mirror = this.#mirrorOf(plan.project)
@@ -87,7 +104,7 @@ export class StandbyData {
   }
 
   /**
-   * Puts the newest data into the containers' mounts. Can be repeated after an interruption.
+   * Puts the mirror or the newest backup into the containers' mounts. Never deletes a complete mirror. Can be repeated after an interruption.
    * @returns the time of that data
    */
   async take(plan: PlanWithData, request: TakeoverRequest): Promise<Millis> {
@@ -98,19 +115,27 @@ export class StandbyData {
     const mirror = this.#mirrorOf(plan.project)
     this.refuseRounds(plan.project)
     return mirror.inTurn(async () => {
-      const moment = await this.#momentToTake(mirror, plan, request)
-      if (moment) return takeMirror(this.#context, mirror, plan, epoch).then(() => moment.at)
+      const takeMoment = ({ at }: MirrorMoment): Promise<Millis> =>
+        takeMirror(this.#context, mirror, plan, epoch).then(() => at)
+      const choice = await this.#chooseMirror(mirror, plan, request)
+      if (choice && !choice.isFallback) return takeMoment(choice.moment)
       if (lastCopy && 'round' in lastCopy) throw new Error('the mirror lacks the last round')
       await removeUnpacked(this.#context, plan.project)
-      const backupAt = await restore().catch(async (error) => {
-        // A mirror that only lacks the room for its journal may be newer than the backup.
-        if (!(error instanceof NoRoomForRestore) || (mirror.hasFailed && mirror.records.mirror.moment)) throw error
-        // The mirror may be the last copy of a directory that was replaced.
-        const ids = ['', ...(await this.#backups.dataIds(plan))]
-        if (Object.values(mirror.records.mirror.copies).some(({ origin }) => !ids.includes(origin))) throw error
+      let backupAt: Millis
+      try {
+        backupAt = await restore()
+      } catch (error) {
+        if (choice) {
+          this.#context.log(
+            'warn',
+            `project ${plan.project} starts from its mirror, because the newer backup has failed: ${messageOf(error)}`,
+          )
+          return takeMoment(choice.moment)
+        }
+        if (!(error instanceof NoRoomForRestore && (await this.#isExpendable(mirror, plan)))) throw error
         await mirror.removeCopies()
-        return restore()
-      })
+        backupAt = await restore()
+      }
       await setOtherDataAside(this.#context, mirror, plan).catch((error) =>
         this.#context.log('warn', `cannot keep the mirror of project ${plan.project}: ${messageOf(error)}`),
       )
@@ -122,6 +147,7 @@ export class StandbyData {
   async remove(project: string): Promise<void> {
     const mirror = this.#mirrorOf(project)
     this.refuseRounds(project)
+    this.#listings.delete(project)
     await mirror.inTurn(() => mirror.removeCopies().then(() => removeUnpacked(this.#context, project)))
   }
 
@@ -130,30 +156,66 @@ export class StandbyData {
     for (const mirror of this.#mirrors.values()) await mirror.inTurn(async () => {})
   }
 
-  /** Undefined if the takeover must use a backup. */
-  async #momentToTake(
+  /** While restic does not respond, a standby that may have a mirror keeps the last result. */
+  async #newestBackup(plan: PlanWithData): Promise<BackupListing['result']> {
+    const known = this.#listings.get(plan.project)
+    const listing: BackupListing = known?.plan === plan.id ? known : { plan: plan.id, result: {} }
+    const isOverdue = listing.pending !== undefined
+    this.#listings.set(plan.project, listing)
+    listing.pending ??= this.#backups
+      .newest(plan)
+      .then(
+        (backup) => ({ backup }),
+        (error) => ({ backupFailure: messageOf(error) }),
+      )
+      .then((result) => {
+        listing.result = result
+        listing.pending = undefined
+      })
+    if (!plan.unit) await listing.pending
+    else if (!isOverdue) await Promise.race([listing.pending, pause(listingTimeout, undefined, { ref: false })])
+    return listing.result
+  }
+
+  /** Undefined if the takeover must not use the mirror. */
+  async #chooseMirror(
     mirror: Mirror,
     plan: PlanWithData,
     { epoch, lastCopy, notBefore }: TakeoverRequest,
-  ): Promise<MirrorMoment | undefined> {
+  ): Promise<MirrorChoice | undefined> {
     const { takeover, moment: begun } = mirror.records.mirror
-    if (takeover) return takeover.epoch === epoch ? begun : undefined
+    if (takeover) return begun && takeover.epoch === epoch ? { moment: begun, isFallback: false } : undefined
     await mirror.settle().catch((error) => this.#context.log('warn', messageOf(error)))
     const { moment } = mirror
     if (moment === undefined || moment.at < notBefore) return undefined
-    if (lastCopy) return 'round' in lastCopy && lastCopy.round === moment.id ? moment : undefined
+    const first = { moment, isFallback: false }
+    if (lastCopy) return 'round' in lastCopy && lastCopy.round === moment.id ? first : undefined
+    const isOfPlan = moment.plan === plan.id
     // Only a user's command may start the containers on the data of another plan.
-    const isAutomatic = notBefore > 0
-    if (isAutomatic && moment.plan !== plan.id) return undefined
+    if (!isOfPlan && notBefore > 0) return undefined
     const swaps = Math.min(...plan.data.jobs.map((job) => (moment.backupEpochs[job.service] ?? -Infinity) - job.epoch))
+    if (swaps < 0) return undefined
+    const isOfFormerOwner = isOfPlan && moment.epoch === epoch - 1
+    if (isOfFormerOwner && !this.#mayHaveNewerBackup(plan, moment)) return first
     const backup = await this.#backups.newest(plan).catch(() => undefined)
-    // On a full disk, the download could fail even after the removal of the mirror. Only an automatic takeover limits the mirror's age.
-    const replacesBackup = isAutomatic && mirror.isDiskFull
+    if (backup === undefined || backup.epoch < swaps) return first
+    if (backup.epoch > swaps) return undefined
     // A round of another plan may be from before a migration, so the owner's clock must not make a later backup look older.
-    const backupAt = (moment.plan === plan.id ? backup?.at : backup?.localTime) ?? 0
-    const isBest =
-      !backup || swaps > backup.epoch || (swaps === backup.epoch && (moment.at >= backupAt || replacesBackup))
-    return swaps >= 0 && isBest ? moment : undefined
+    if (!isOfPlan) return moment.at >= backup.localTime ? first : undefined
+    return { moment, isFallback: outdatesMirror(backup.at, moment.at) }
+  }
+
+  /** The backups may be on another disk, which a recent mirror does not need. */
+  #mayHaveNewerBackup(plan: PlanWithData, { at }: MirrorMoment): boolean {
+    return outdatesMirror(this.#context.now(), at) && outdatesMirror(this.#backups.lastArrival(plan), at)
+  }
+
+  /** Whether the mirror may make room for a backup. Even an incomplete mirror may be the last copy of a directory that was replaced. */
+  async #isExpendable(mirror: Mirror, plan: PlanWithData): Promise<boolean> {
+    const { moment, takeover, copies } = mirror.records.mirror
+    if (moment && !takeover) return false
+    const ids = ['', ...(await this.#backups.dataIds(plan))]
+    return Object.values(copies).every(({ origin }) => ids.includes(origin))
   }
 
   #open(plan: PlanWithData, { owner, epoch }: MirrorSource): Gate {
