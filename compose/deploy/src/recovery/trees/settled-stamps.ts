@@ -12,11 +12,11 @@
 import fs from 'node:fs'
 import { promisify } from 'node:util'
 import type { Millis } from 'registry/model'
+import { awaitWrites, type WriteOutcome } from '../../helper/files/pending-writes.ts'
 import { toBytes } from '../../helper/protocol.ts'
-import { findDirectWrites } from '../direct-writes.ts'
 import { flushFileSystem, separateFlushesMax } from '../programs.ts'
 import type { Writers } from '../writers.ts'
-import { type SystemCall, systemCalls } from './system-calls.ts'
+import { findDirectWrites } from './direct-writes.ts'
 import { isFile, type ListedEntry, type Listing, listedEntryOf, openFile } from './tree.ts'
 import { type FoundEntry, type WalkSettings, walkTree } from './walk.ts'
 
@@ -42,7 +42,7 @@ export async function settleListed(
 ): Promise<(listed: ListedEntry) => boolean> {
   const isQuiet = quietUntilNow()
   const quiet = entries.filter(isQuiet)
-  const files = await awaitWrites(top, quiet.filter(isFile), writers)
+  const files = await withoutPendingWrites(top, quiet.filter(isFile), writers)
   const flushed = await flush(top, files)
   const settled = new Set([...quiet.filter((listed) => !isFile(listed)), ...flushed])
   return (listed) => settled.has(listed) && isQuiet(listed)
@@ -56,7 +56,8 @@ export async function settleTree({ top, excluded, writers, isKnown, onSettled }:
   const isQuiet = quietUntilNow()
   const slice = new Map<ListedEntry, FoundEntry>()
   const endSlice = async (): Promise<void> => {
-    for (const listed of await awaitWrites(top, [...slice.keys()], writers)) onSettled(slice.get(listed) as FoundEntry)
+    for (const listed of await withoutPendingWrites(top, [...slice.keys()], writers))
+      onSettled(slice.get(listed) as FoundEntry)
     slice.clear()
   }
   const visit = (found: FoundEntry): Promise<void> | undefined => {
@@ -83,21 +84,19 @@ export function quietUntilNow(): IsSettled {
   }
 }
 
-/**
- * On ext4, the wait for direct writes opens the file for writing. A program that watches the directory would take the closing for the end of
- * an upload, so only the files that need this wait get it.
- * @returns the files whose earlier writes have certainly ended
- */
-async function awaitWrites(top: string, files: Listing, writers: Writers): Promise<Listing> {
+/** Waits for the writes that have begun. @returns the outcome for each file */
+export async function awaitWritesOf(top: string, files: Listing, writers: Writers): Promise<WriteOutcome[]> {
   if (files.length === 0) return []
   const mayWriteDirectly = await findDirectWrites(writers)
-  const callOf = (file: ListedEntry): SystemCall => [
-    file.size > 0 && mayWriteDirectly(file) ? 'await-direct' : 'await',
-    toBytes(top) + file.paths[0],
-    file.inode,
-  ]
-  const results = await systemCalls(files.map(callOf))
-  return files.filter((_file, at) => results[at] === 'ended')
+  return awaitWrites(
+    files.map((file) => ({ path: toBytes(top) + file.paths[0], inode: file.inode, isDirect: mayWriteDirectly(file) })),
+  )
+}
+
+/** @returns the files whose earlier writes have certainly ended */
+async function withoutPendingWrites(top: string, files: Listing, writers: Writers): Promise<Listing> {
+  const outcomes = await awaitWritesOf(top, files, writers)
+  return files.filter((_file, at) => outcomes[at] === 'ended')
 }
 
 /** Leaves other files alone, unless the list is long. @returns the files that still exist */

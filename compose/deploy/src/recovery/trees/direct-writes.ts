@@ -5,15 +5,15 @@
  * descriptor, which may lie on a share that hangs. Misses the host's programs, and a program that closes a file with writes in flight.
  */
 import fs from 'node:fs'
-import type { ListedEntry } from './trees/tree.ts'
-import { isTurnOver, nextTurn } from './turns.ts'
-import type { Writers } from './writers.ts'
+import { suggestsDirectWrites } from '../../helper/files/pending-writes.ts'
+import { isTurnOver, nextTurn } from '../turns.ts'
+import type { Writers } from '../writers.ts'
+import type { ListedEntry } from './tree.ts'
 
 export type MayWriteDirectly = (file: Pick<ListedEntry, 'inode' | 'size'>) => boolean
 
 const { O_DIRECT, O_WRONLY, O_RDWR } = fs.constants
 const procType = 0x9fa0
-const sectorSize = 512
 
 /** Compares only the numbers of the inodes, because /proc names no device. A false alarm costs one more wait. */
 export async function findDirectWrites({ root, find }: Writers): Promise<MayWriteDirectly> {
@@ -24,8 +24,7 @@ export async function findDirectWrites({ root, find }: Writers): Promise<MayWrit
     await addDirectInodes(`${root}/proc/${State.Pid}/root/proc`, numbers).catch(() => {
       isComplete = false
     })
-  // Direct writes consist of whole sectors.
-  return ({ inode, size }) => numbers.has(inode.replace(/.* /, '')) || (!isComplete && size % sectorSize === 0)
+  return ({ inode, size }) => numbers.has(inode.replace(/.* /, '')) || (!isComplete && suggestsDirectWrites(size))
 }
 
 /** @throws if the processes cannot be read */
