@@ -3,6 +3,7 @@ import assert from 'node:assert/strict'
 import { execFileSync, spawnSync } from 'node:child_process'
 import fs from 'node:fs'
 import { join } from 'node:path'
+import { EarlyCopies } from '../src/helper/moves/early-copies.ts'
 import type { RecoveryContext } from '../src/recovery/context.ts'
 import { put } from './file-site.ts'
 import { LoopDisk } from './mirrors/loop-disk.ts'
@@ -69,6 +70,20 @@ for (const fileSystem of ['ext4', 'xfs'] as const)
         const { path, release } = await site.upload()
         assert.equal(newPagesIn(`${path}/table`), writtenPages[kind])
         await release()
+      })
+
+      it(`has ended before a move copies the file early, if it is ${kind}`, async () => {
+        writer = new SlowWriter(root, table, kind)
+        const earlyCopies = new EarlyCopies()
+        const { now } = Date
+        await writer.during(async () => {
+          Date.now = () => now() + 3_600_000
+          await earlyCopies.note(`${root}/srv/data`).finally(() => {
+            Date.now = now
+          })
+          assert.equal(newPagesIn(table), writtenPages[kind])
+        })
+        assert.deepEqual(earlyCopies.compare(`${root}/srv/data`).unchanged, ['./table'])
       })
     }
   })

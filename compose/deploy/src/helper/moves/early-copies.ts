@@ -1,15 +1,25 @@
 /**
  * Lets a move copy a directory while the service runs, and only the differences after the stop. The early copy may be inconsistent, so
- * the target keeps only the regular files that have had the same path, inode and ctime from before that copy until after the stop.
+ * the target keeps only the regular files that have had the same path, inode and ctime from before that copy until after the stop,
+ * and whose writes had ended before that copy.
  * Names are byte strings that start with `.`.
  */
 import { execFile } from 'node:child_process'
 import fs, { type BigIntStats } from 'node:fs'
 import { promisify } from 'node:util'
+import { awaitWrites, suggestsDirectWrites, type WrittenFile } from '../files/pending-writes.ts'
 import { toBuffer, toBytes } from '../protocol.ts'
 
 /** A write within the same tick of the file system's clock leaves the ctime unchanged. In milliseconds. */
 const settlingTime = 2000
+/** The wait for direct writes could disturb an upload, so a newer file that needs this wait is copied after the stop. */
+const uploadTime = 60_000
+const sliceSize = 2000
+
+interface QuietFile extends WrittenFile {
+  name: string
+  stamp: string
+}
 
 const stampOf = ({ ino, ctimeNs }: BigIntStats): string => `${ino} ${ctimeNs}`
 
@@ -20,12 +30,17 @@ export class EarlyCopies {
 
   /** Call before the early copy. */
   async note(top: string): Promise<void> {
-    const settled = Date.now() - settlingTime
+    const stamps = new Map<string, string>()
+    const slice: QuietFile[] = []
+    const endSlice = async (): Promise<void> => {
+      const outcomes = await awaitWrites(slice)
+      for (const [at, { name, stamp }] of slice.splice(0).entries())
+        if (outcomes[at] === 'ended') stamps.set(name, stamp)
+    }
+    for (const file of quietFilesOf(top)) if (slice.push(file) === sliceSize) await endSlice()
+    await endSlice()
     // A write through mmap changes the ctime only if the page has been flushed since the previous write.
     await promisify(execFile)('sync', ['--file-system', top])
-    const stamps = new Map<string, string>()
-    for (const [name, stats] of entriesOf(top))
-      if (stats.isFile() && stats.ctimeMs < settled) stamps.set(name, stampOf(stats))
     this.#stamps.set(top, stamps)
   }
 
@@ -63,6 +78,16 @@ export function keepOnly(top: string, files: readonly string[]): string[] {
 }
 
 const pathOf = (top: string, name: string): Buffer => toBuffer(`${toBytes(top)}/${name}`)
+
+/** The files that get another ctime with any write that begins from now on. */
+function* quietFilesOf(top: string): Iterable<QuietFile> {
+  const now = Date.now()
+  for (const [name, stats] of entriesOf(top)) {
+    const isDirect = suggestsDirectWrites(Number(stats.size))
+    if (!stats.isFile() || stats.ctimeMs >= now - (isDirect ? uploadTime : settlingTime)) continue
+    yield { name, stamp: stampOf(stats), path: `${toBytes(top)}/${name}`, inode: `${stats.dev} ${stats.ino}`, isDirect }
+  }
+}
 
 /** Skips the entries that vanish during the walk. */
 function* entriesOf(top: string, name = '.'): Iterable<[name: string, stats: BigIntStats]> {
