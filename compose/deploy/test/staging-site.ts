@@ -35,6 +35,7 @@ export class StagingSite {
       files: new RecoveryFiles(root),
       usableSpace: () => this.space,
       now: Date.now,
+      clock: () => performance.now(),
       log: (_, message) => assert.fail(message),
     }
     this.root = root

@@ -22,6 +22,8 @@ interface CopyPassSettings extends WalkSettings {
   known: Fingerprints
   hasReliableTimes: boolean
   isSettled: IsStampSettled
+  /** If set, the pass also compares the content of the known files, and reports each difference that a settled stamp has hidden. */
+  onHiddenDifference: ((path: string) => void) | undefined
   /** Gets the changes that leave a new mtime, by which a later pass notices them if this pass is abandoned. */
   sink: Sink
   /** Gets the last changes of a slice. The writer must then finish. */
@@ -106,8 +108,8 @@ export class CopyPass {
     const fingerprint = copyFingerprintOf(found, this.#settings.hasReliableTimes)
     const isKnown = this.#isKnown(fingerprint, found, own) && own?.size === stats.size
     let source: Source | undefined = isKnown ? 'kept' : 'new'
-    if (stats.isFile() && !(isKnown && this.#settings.hasReliableTimes))
-      source = await this.#readFile(found, fingerprint, own, isKnown)
+    const isTrusted = isKnown && this.#settings.hasReliableTimes && !this.#settings.onHiddenDifference
+    if (stats.isFile() && !isTrusted) source = await this.#readFile(found, fingerprint, own, isKnown)
     else if (isKnown) this.#remember(fingerprint, found)
     else await this.#change(found, fingerprint, 'new')
     if (key && source !== undefined)
@@ -130,7 +132,7 @@ export class CopyPass {
     copy: BigIntStats | undefined,
     isKnown: boolean,
   ): Promise<Source | undefined> {
-    const { top, files, isStrict, signal } = this.#settings
+    const { top, files, isStrict, signal, onHiddenDifference } = this.#settings
     const { path, stats } = found
     const open = (): number => fs.openSync(found.source, O_RDONLY | O_NOFOLLOW | O_NONBLOCK)
     const file = unlessVanished(toBytes(top) + path, open, isStrict)
@@ -140,8 +142,9 @@ export class CopyPass {
       const opened = fs.fstatSync(file, { bigint: true })
       if (!opened.isFile() || opened.ino !== stats.ino) return this.#noteVanished(path)
       const original = { file, size: Number(stats.size), signal }
-      const clone = await files.clone(original, path, isKnown)
       const updated = copy?.isFile() && isWritable(copy) ? copy : undefined
+      const isChecked = isKnown && updated !== undefined && onHiddenDifference !== undefined
+      const clone = isChecked ? undefined : await files.clone(original, path, isKnown)
       const source = clone ?? (updated ? 'kept' : 'new')
       let isAnnounced = false
       const announce = async (): Promise<void> => {
@@ -150,13 +153,14 @@ export class CopyPass {
       }
       if (!isKnown || source !== 'kept') await announce()
       if (clone !== undefined) return source
-      await files.reserve(Number(stats.blocks - (updated?.blocks ?? 0n)) * 512)
+      if (!isChecked) await files.reserve(Number(stats.blocks - (updated?.blocks ?? 0n)) * 512)
       const place = updated && nativePath(this.#settings.copy + path)
       await files.compare(original, place, async ({ position, length, bytes }) => {
         await announce()
         await this.#writer.add([bytes ? 'blocks' : 'zeros', position, length], bytes)
       })
       if (!isAnnounced) this.#remember(fingerprint, found)
+      else if (isChecked && fs.fstatSync(file, { bigint: true }).ctimeNs === stats.ctimeNs) onHiddenDifference(path)
       return source
     } finally {
       fs.closeSync(file)

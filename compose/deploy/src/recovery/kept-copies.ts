@@ -7,9 +7,10 @@ import fs from 'node:fs'
 import { posix } from 'node:path'
 import type { Millis } from 'registry/model'
 import { removeAcls } from '../helper/moves/archive.ts'
-import { isWithin } from '../helper/protocol.ts'
+import { isWithin, toBuffer } from '../helper/protocol.ts'
 import { repositoryNameOf } from '../model/backups/recovery-plan.ts'
 import { messageOf } from '../model/errors.ts'
+import { CheckSchedule } from './backups/check-schedule.ts'
 import type { RecoveryContext } from './context.ts'
 import { type DataItem, usersOf } from './data-items.ts'
 import { removePaths } from './programs.ts'
@@ -22,6 +23,7 @@ export interface KeptCopy {
   directory: string
   device: number
   content: StagedCopy
+  checks: CheckSchedule
   size: number
   project: string
   /** The project's planned jobs when the copy was taken. */
@@ -35,6 +37,7 @@ export interface KeptCopy {
 /** Longer than the interval of weekly backups. */
 const idleTimeMax: Millis = 8 * 86_400_000
 const plentyMax = 100e9
+const reportedFilesMax = 20
 
 export class KeptCopies {
   readonly #context: RecoveryContext
@@ -70,10 +73,11 @@ export class KeptCopies {
     this.#idle.delete(item.place.path)
     const isUsable = idle !== undefined && this.#isInPlace(idle)
     if (idle && !isUsable) void this.drop(idle)
-    const { directory, device, content } = isUsable ? idle : this.#create(item)
+    const { directory, device, content, checks } = isUsable ? idle : this.#create(item)
+    if (checks.beginBackup(this.#context.clock())) content.requestCheck(this.#reporterOf(item))
     const jobs = this.#jobsOf(project)
     const inode = this.#inodeOf(item)
-    return { item, directory, device, content, size, project, jobs, inode, takenAt: performance.now() }
+    return { item, directory, device, content, checks, size, project, jobs, inode, takenAt: performance.now() }
   }
 
   /** Of two copies of a path, the newer stays. Never fails. */
@@ -132,6 +136,17 @@ export class KeptCopies {
     return (await usersOf(this.#context, await engine.containers.list({}), [own])).length > 0
   }
 
+  /** Names only the first files, because a damaged disk can affect all of them. */
+  #reporterOf({ title }: DataItem): (path: string) => void {
+    let count = 0
+    return (path) => {
+      if (++count > reportedFilesMax) return
+      const file = path === '' ? title : `${JSON.stringify(`${toBuffer(path.slice(1))}`)} in ${title}`
+      const fault = `the daily check has repaired the backups' copy of ${file}, which differed from the unchanged original`
+      this.#context.log('warn', `${fault}. The backups since the previous check may have wrong content for this file`)
+    }
+  }
+
   #isInPlace({ item, inode, directory }: KeptCopy): boolean {
     return this.#inodeOf(item) === inode && fs.lstatSync(directory, { throwIfNoEntry: false })?.isDirectory() === true
   }
@@ -150,7 +165,7 @@ export class KeptCopies {
     }
   }
 
-  #create({ place, volume }: DataItem): Pick<KeptCopy, 'directory' | 'device' | 'content'> {
+  #create({ place, volume }: DataItem): Pick<KeptCopy, 'directory' | 'device' | 'content' | 'checks'> {
     const { root, files } = this.#context
     const { path, mountPoint, device } = place
     const own = files.folder('staging/kept')
@@ -166,7 +181,8 @@ export class KeptCopies {
       void this.#remove([directory], this.#recordOf(directory))
       throw error
     }
-    return { directory, device: fs.statSync(directory).dev, content: new StagedCopy(root + path, directory) }
+    const content = new StagedCopy(root + path, directory)
+    return { directory, device: fs.statSync(directory).dev, content, checks: new CheckSchedule() }
   }
 
   #recordOf(directory: string): string {

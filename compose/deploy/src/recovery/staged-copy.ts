@@ -50,6 +50,8 @@ export class StagedCopy {
   #known = new Fingerprints()
   #isSettled: IsStampSettled = () => false
   #precopyCount = 0
+  /** Set until a pass has made the requested check. */
+  #onHiddenDifference: ((path: string) => void) | undefined
   /** The changes that the last pass has left to `complete`. */
   #batches: Batch[] = []
   #writer: CopyWriter | undefined
@@ -62,6 +64,14 @@ export class StagedCopy {
     this.#top = `${directory}/${posix.basename(original)}`
     this.#scratch = `${directory}/.rollcall-pass`
     this.hasReflinks = fs.lstatSync(original).dev === fs.statSync(directory).dev && hasReflinks(directory)
+  }
+
+  /**
+   * Lets the next pass compare all content, and repair the copy. With reliable times, the first pass of a backup is never in a pause.
+   * @param onHiddenDifference gets the path of each file that differed although its stamp was settled
+   */
+  requestCheck(onHiddenDifference: (path: string) => void): void {
+    this.#onHiddenDifference = onHiddenDifference
   }
 
   /** Call before the passes of each backup. */
@@ -154,9 +164,11 @@ export class StagedCopy {
       known: this.#known,
       hasReliableTimes,
       isSettled: this.#isSettled,
+      onHiddenDifference: hasReliableTimes ? this.#onHiddenDifference : undefined,
       sink: (changes) => add({ changes, endsSlice: false }),
       endSlice: (changes) => add({ changes, endsSlice: true }),
     })
+    this.#onHiddenDifference = undefined
     const start = performance.now()
     try {
       await pass.run()
