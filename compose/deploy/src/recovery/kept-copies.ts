@@ -67,13 +67,17 @@ export class KeptCopies {
     }
   }
 
-  /** The idle copy of the item, or else an empty copy. Pass it to `keep` or `drop` afterwards. */
-  take(project: string, item: DataItem, size: number): KeptCopy {
+  /**
+   * The idle copy of the item, or else an empty copy. Pass it to `keep` or `drop` afterwards.
+   * @param parent the directory in which the copy must lie
+   */
+  take(project: string, item: DataItem, size: number, parent?: string): KeptCopy {
     const idle = this.#idle.get(item.place.path)
     this.#idle.delete(item.place.path)
-    const isUsable = idle !== undefined && this.#isInPlace(idle)
+    const isUsable =
+      idle !== undefined && this.#isInPlace(idle) && (!parent || posix.dirname(idle.directory) === parent)
     if (idle && !isUsable) void this.drop(idle)
-    const { directory, device, content, checks } = isUsable ? idle : this.#create(item)
+    const { directory, device, content, checks } = isUsable ? idle : this.#create(item, parent)
     if (checks.beginBackup(this.#context.clock())) content.requestCheck(this.#reporterOf(item))
     const jobs = this.#jobsOf(project)
     const inode = this.#inodeOf(item)
@@ -165,13 +169,16 @@ export class KeptCopies {
     }
   }
 
-  #create({ place, volume }: DataItem): Pick<KeptCopy, 'directory' | 'device' | 'content' | 'checks'> {
+  #create(
+    { place, volume }: DataItem,
+    requiredParent: string | undefined,
+  ): Pick<KeptCopy, 'directory' | 'device' | 'content' | 'checks'> {
     const { root, files } = this.#context
     const { path, mountPoint, device } = place
     const own = files.folder('staging/kept')
     // A container must not see the copy.
     const isElsewhere = mountPoint === path || (!volume && (mountPoint === '/' || device === fs.statSync(own).dev))
-    const parent = isElsewhere ? own : root + (volume ? posix.dirname(path) : mountPoint)
+    const parent = requiredParent ?? (isElsewhere ? own : root + (volume ? posix.dirname(path) : mountPoint))
     const directory = `${parent}/${keptCopyPrefix}${randomBytes(6).toString('hex')}`
     try {
       fs.symlinkSync(directory, this.#recordOf(directory))

@@ -17,6 +17,7 @@ import { removePaths, runProgram } from './programs.ts'
 import { CopyWriter } from './trees/apply-changes.ts'
 import { quietUntilNow, settleTree } from './trees/settled-stamps.ts'
 import { isFile } from './trees/tree.ts'
+import type { Selection } from './trees/walk.ts'
 import type { Writers } from './writers.ts'
 
 export interface CopyRules extends Pick<LocalSettings, 'requireRoom'> {
@@ -25,6 +26,8 @@ export interface CopyRules extends Pick<LocalSettings, 'requireRoom'> {
   /** Whether each write after a flush updates the ctime. Otherwise a pass compares the content of all files. */
   hasReliableTimes: boolean
   writers: Writers
+  /** Limits the copy to some entries. */
+  selection?: Selection | undefined
   /** For changes that are written after the freeze. The copies of one freeze share it. */
   spareMemory: { bytes: number }
 }
@@ -131,6 +134,7 @@ export class StagedCopy {
     const isQuiet = await settleTree({
       top: this.#original,
       excluded,
+      selection: this.#rules.selection,
       writers,
       isKnown: (found) => known.has(copyFingerprintOf(found, true)),
       onSettled: (found) => settled.add(copyFingerprintOf(found, true)),
@@ -157,6 +161,7 @@ export class StagedCopy {
     const pass = new CopyPass({
       top: this.#original,
       excluded,
+      selection: this.#rules.selection,
       isStrict: isFinal,
       signal,
       copy: toBytes(this.#top),

@@ -22,7 +22,7 @@ import { type FoundEntry, type WalkSettings, walkTree } from './walk.ts'
 
 export type IsSettled = (entry: Pick<ListedEntry, 'changedAt'>) => boolean
 
-interface TreeSettling extends Pick<WalkSettings, 'top' | 'excluded'> {
+interface TreeSettling extends Pick<WalkSettings, 'top' | 'excluded' | 'selection'> {
   writers: Writers
   /** Whether the stamp of this file was settled earlier. */
   isKnown(found: FoundEntry): boolean
@@ -52,7 +52,8 @@ export async function settleListed(
  * Settles the quiet files of a whole tree, in slices. Never call this during a pause.
  * @returns whether an entry was quiet. A file must also be known, or have been passed to `onSettled`
  */
-export async function settleTree({ top, excluded, writers, isKnown, onSettled }: TreeSettling): Promise<IsSettled> {
+export async function settleTree(settling: TreeSettling): Promise<IsSettled> {
+  const { top, excluded, selection, writers, isKnown, onSettled } = settling
   const isQuiet = quietUntilNow()
   const slice = new Map<ListedEntry, FoundEntry>()
   const endSlice = async (): Promise<void> => {
@@ -66,7 +67,7 @@ export async function settleTree({ top, excluded, writers, isKnown, onSettled }:
     if (isQuiet(listed)) slice.set(listed, found)
     return slice.size >= sliceSize ? endSlice() : undefined
   }
-  const walk = { top, excluded, isStrict: false, signal: undefined }
+  const walk = { top, excluded, selection, isStrict: false, signal: undefined }
   await walkTree(walk, { directory: (_found, visitEntries) => visitEntries(), other: visit })
   await endSlice()
   await flushFileSystem(top)

@@ -16,7 +16,12 @@ export interface WalkSettings {
   /** Whether an entry that vanishes is an error. Otherwise the walk leaves the entry out. */
   isStrict: boolean
   signal: AbortSignal | undefined
+  /** Limits the walk. A selected entry may be missing, even in a strict walk. */
+  selection?: Selection | undefined
 }
+
+/** The names to visit, by the path of their directory. */
+export type Selection = ReadonlyMap<string, ReadonlySet<string>>
 
 export interface FoundEntry {
   path: string
@@ -41,7 +46,8 @@ const { O_RDONLY, O_NOFOLLOW, O_DIRECTORY, S_IFMT, S_IFDIR, S_IFLNK, S_IFSOCK } 
 /** EAGAIN asks the holder of a lease, such as Samba, to give the lease up. */
 const passingErrors = ['ENOENT', 'ENOTDIR', 'ELOOP', 'EINVAL', 'ENXIO', 'EAGAIN']
 
-export async function walkTree({ top, excluded, isStrict, signal }: WalkSettings, visitor: Visitor): Promise<void> {
+export async function walkTree(settings: WalkSettings, visitor: Visitor): Promise<void> {
+  const { top, excluded, isStrict, signal, selection } = settings
   const prefix = toBytes(top)
   const skipped = new Set(excluded.map(toBytes))
   const attempt = <T>(path: string, read: () => T): T | undefined => unlessVanished(prefix + path, read, isStrict)
@@ -51,7 +57,8 @@ export async function walkTree({ top, excluded, isStrict, signal }: WalkSettings
   /** Is not `async`, because a promise for each file would be slow. */
   function visit(source: string | Buffer, path: string): Promise<void> | undefined {
     signal?.throwIfAborted()
-    const stats = attempt(path, () => fs.lstatSync(source, { bigint: true }))
+    const mustExist = isStrict && (selection === undefined || path === '')
+    const stats = unlessVanished(prefix + path, () => fs.lstatSync(source, { bigint: true }), mustExist)
     const type = Number(stats?.mode) & S_IFMT
     if (stats === undefined || type === S_IFSOCK) return undefined
     if (type === S_IFDIR) return visitor.skips?.(path, stats) ? undefined : visitDirectory(source, path)
@@ -64,7 +71,8 @@ export async function walkTree({ top, excluded, isStrict, signal }: WalkSettings
     try {
       const opened = pathOfDescriptor(directory)
       const stats = fs.fstatSync(directory, { bigint: true })
-      const readNames = (): string[] => attempt(path, () => fs.readdirSync(opened, 'latin1')) ?? []
+      const readNames = (): string[] =>
+        selection ? [...(selection.get(path) ?? [])] : (attempt(path, () => fs.readdirSync(opened, 'latin1')) ?? [])
       await visitor.directory({ path, source, stats, target: '' }, async (chooseNames = readNames) => {
         // A name that is removed and created meanwhile can appear twice.
         for (const name of new Set(chooseNames(readNames))) {
