@@ -134,7 +134,8 @@ function dataContextOf(common: HostContext, files: RecoveryFiles, isWorker: bool
     })
     return startHelper(own, id)
   }
-  const restic = new ResticProgram(isWorker ? { cache: `${files.directory}/cache`, isBackground: true } : {})
+  const onCrash = (trace: string): void => common.log('error', `restic has crashed: ${trace}`)
+  const restic = new ResticProgram(isWorker ? { cache: `${files.directory}/cache`, isBackground: true, onCrash } : {})
   const networks = {
     mirrorNetwork: privatePeerNetwork(address, mirrorPort),
     historyNetwork: privatePeerNetwork(address, historyPort),

@@ -30,6 +30,8 @@ export interface RunOptions {
   signal?: AbortSignal | undefined
   /** Whether a line of the error output ends the run. */
   isFatal?(line: string): boolean
+  /** Gets the stack trace if restic crashes. */
+  onCrash?: ((trace: string) => void) | undefined
 }
 
 export interface ResticRun {
@@ -37,10 +39,13 @@ export interface ResticRun {
   success: Promise<void>
 }
 
-type FailureKind = 'incomplete' | 'missing' | 'locked' | 'wrongPassword' | 'full' | 'other'
+type FailureKind = 'incomplete' | 'missing' | 'locked' | 'wrongPassword' | 'full' | 'crashed' | 'other'
 
 const kindsByStatus: Record<number, FailureKind> = { 3: 'incomplete', 10: 'missing', 11: 'locked', 12: 'wrongPassword' }
 const lineCountMax = 20
+const traceLineCountMax = 60
+/** How a Go program begins the report of its crash. */
+const crashStart = /^(panic|fatal error): /
 const diskFull = /no space left|quota exceeded|\(507\)|insufficient storage/i
 /** restic does not repeat a request that the server has denied. An SFTP server may say that the file does not exist. */
 const deniedRemoval = /Remove\(<(\w+)\/\w+>\) failed: /
@@ -49,7 +54,7 @@ const rejected =
 
 export function startRestic(repository: Repository, args: readonly string[], options: RunOptions): ResticRun {
   const { title, url, password, environment } = repository
-  const { cwd, patience, isFatal, signal } = options
+  const { cwd, patience, isFatal, onCrash, signal } = options
   signal?.throwIfAborted()
   const { PATH, TMPDIR } = process.env
   const env = { PATH, TMPDIR, TZ: 'UTC', ...environment, RESTIC_REPOSITORY: url, RESTIC_PASSWORD: password }
@@ -74,12 +79,15 @@ export function startRestic(repository: Repository, args: readonly string[], opt
   }
   const endWatch = child.pid && !isLocal(repository) ? watchSilence(child.pid, patience.silence, onSilence) : undefined
   const lines: string[] = []
+  const trace: string[] = []
   /** By request, such as `Save(<data/1f3a>)`. */
   const firstFailures = new Map<string, Millis>()
   createInterface({ input: child.stderr }).on('line', (line) => {
     const [, request = '', failure] = /^(.*) returned error, retrying after \S+: (.*)/.exec(line) ?? []
     const recovered = /^(.*) operation successful after/.exec(line)?.[1]
-    if (failure !== undefined) {
+    if (trace.length > 0 || crashStart.test(line)) {
+      if (trace.length < traceLineCountMax && line.trim() !== '') trace.push(shownText(line.trim()))
+    } else if (failure !== undefined) {
       const since = firstFailures.get(request) ?? performance.now()
       firstFailures.set(request, since)
       if (diskFull.test(failure) || performance.now() - since >= patience.retries) giveUp(failureOf(title, failure))
@@ -91,7 +99,10 @@ export function startRestic(repository: Repository, args: readonly string[], opt
   const success = once(child, 'close').then(([status, ending]) => {
     endWatch?.()
     signal?.removeEventListener('abort', onAbort)
+    const hasCrashed = status !== 0 && trace.length > 0
+    if (hasCrashed) onCrash?.(trace.join('\n'))
     if (cause !== undefined) throw cause
+    if (hasCrashed) throw crashOf(title, trace)
     if (status !== 0)
       throw failureOf(title, lines.join(' ') || `restic ended with ${ending ?? `status ${status}`}`, status)
   })
@@ -128,6 +139,12 @@ function plainTextOf(line: string): string {
   } catch {
     return line.trim()
   }
+}
+
+function crashOf(title: string, trace: readonly string[]): ResticFailure {
+  const place = trace.map((line) => /^github\.com\/restic\/\S*\/(.+)\(/.exec(line)?.[1]).find(Boolean)
+  const cause = `${trace[0]?.slice(0, 200)}${place ? ` in ${place}` : ''}`
+  return new ResticFailure(`restic has crashed with the repository on ${title}: ${cause}`, 'crashed')
 }
 
 function failureOf(title: string, output: string, status = 1): ResticFailure {

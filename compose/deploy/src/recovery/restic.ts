@@ -77,7 +77,7 @@ export interface Restic {
   unlock(repository: Repository): Promise<void>
 }
 
-interface ResticSettings {
+interface ResticSettings extends Pick<RunOptions, 'onCrash'> {
   /** A directory. Without a cache, restic makes a request for each directory of each snapshot. */
   cache: string | undefined
   isBackground: boolean
@@ -281,7 +281,8 @@ export class ResticProgram implements Restic {
   }
 
   #start(repository: Repository, args: readonly string[], options: Partial<RunOptions>): ResticRun {
-    const run = startRestic(repository, args, { patience: this.#settings.transfer, ...options })
+    const { transfer, onCrash } = this.#settings
+    const run = startRestic(repository, args, { patience: transfer, onCrash, ...options })
     if (this.#settings.isBackground && run.child.pid !== undefined) setPriority(run.child.pid, 10)
     return run
   }
