@@ -60,7 +60,8 @@ export class StagingSite {
   /** @param hasWriter whether `freeze` runs */
   stage(sources: StagedSource[], { hasWriter = false, limit = 1 } = {}): Promise<StagedBackup> {
     const writers = hasWriter ? [{} as ContainerDetails] : []
-    return this.stagings.stage({ project: 'shop', sources, excluded: [], writers, limit })
+    const editors = new Map(sources.map(({ item }) => [item.place.path, writers]))
+    return this.stagings.stage({ project: 'shop', sources, excluded: [], writers, editors, limit })
   }
 
   /** Stages /srv/data. `path` is where restic would read it. */

@@ -12,7 +12,10 @@ import { removePaths } from './programs.ts'
 import type { Upload } from './restic.ts'
 import { foreignEntries } from './trees/foreign-entries.ts'
 
-export type View = Pick<Upload, 'cwd' | 'paths' | 'excluded' | 'isLive'>
+export interface View extends Pick<Upload, 'cwd' | 'paths' | 'excluded' | 'isLive'> {
+  /** Fails with the cause if the view no longer leads to the data of its backup. */
+  requireIntact(): Promise<void>
+}
 
 /** Where restic reads an item. */
 export interface ViewedItem {
@@ -21,6 +24,8 @@ export interface ViewedItem {
   copy: string | undefined
   /** For a copy of exactly this item: the paths in it that restic leaves out, each with a leading slash. */
   omitted?: readonly string[] | undefined
+  /** Fails if a change of the original would damage the backup. */
+  requireUnchanged?(): Promise<void>
 }
 
 export class BackupViews {
@@ -40,7 +45,11 @@ export class BackupViews {
   viewOf(repository: string, items: readonly ViewedItem[], files: Record<string, string>): View {
     const present = this.#views.get(repository)
     if (present) return present
-    const view: View = { cwd: this.createDirectory(repository), paths: [], excluded: [], isLive: false }
+    const checks = items.map((each) => this.#checkOf(each))
+    const requireIntact = async (): Promise<void> => {
+      for (const check of checks) await check()
+    }
+    const view: View = { cwd: this.createDirectory(repository), paths: [], excluded: [], isLive: false, requireIntact }
     for (const each of items) this.#link(view, each)
     for (const [path, text] of Object.entries(files)) {
       fs.mkdirSync(posix.dirname(`${view.cwd}/${path}`), { recursive: true, mode: 0o700 })
@@ -66,6 +75,19 @@ export class BackupViews {
     return removePaths(this.#directories).catch((error) => this.#context.log('warn', messageOf(error)))
   }
 
+  /** The copy of a volume lies in the directory of that volume, so Docker removes both. */
+  #checkOf({ item, copy, requireUnchanged }: ViewedItem): () => Promise<void> {
+    const top = copy ?? this.#context.root + item.place.path
+    const identity = identityOf(top)
+    return async () => {
+      if (identityOf(top) !== identity)
+        throw new Error(
+          `${item.title} was removed or replaced during the upload, for example by a move, a restore or "docker volume rm"`,
+        )
+      await requireUnchanged?.()
+    }
+  }
+
   #link(view: View, { item, copy, omitted }: ViewedItem): void {
     const original = this.#context.root + item.place.path
     const path = `${item.name}/${posix.basename(original)}`
@@ -82,4 +104,11 @@ export class BackupViews {
       ]),
     )
   }
+}
+
+/** A program may save a single file by replacing the file. */
+function identityOf(path: string): bigint | 'file' | 'missing' {
+  const stats = fs.lstatSync(path, { bigint: true, throwIfNoEntry: false })
+  if (stats === undefined) return 'missing'
+  return stats.isDirectory() ? stats.ino : 'file'
 }

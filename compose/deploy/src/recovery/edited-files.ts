@@ -10,23 +10,24 @@ import type { RecoveryFiles } from './recovery-files.ts'
 
 const folder = 'edited-files'
 /** Field names are stored; never rename them. */
-const recordSchema = z.object({ paths: z.array(z.string()) })
+const recordSchema = z.object({ dataPath: z.string(), paths: z.array(z.string()) })
+type ListRecord = z.infer<typeof recordSchema>
 const sqliteHeader = Buffer.from('SQLite format 3\0')
 const sqliteSuffixes = ['-wal', '-shm', '-journal']
 
 export class EditedFiles {
   readonly #files: RecoveryFiles
-  readonly #file: string
+  readonly #dataPath: string
 
   /** @param dataPath the host's path of the volume or directory */
   constructor(files: RecoveryFiles, dataPath: string) {
     this.#files = files
-    this.#file = jsonFileIn(folder, hash('sha256', dataPath).slice(0, 16))
+    this.#dataPath = dataPath
   }
 
   /** Reads the list from the disk. A listed path need not exist. */
   read(): Set<string> {
-    return new Set(this.#files.readIfIntact<{ paths: string[] }>(this.#file, recordSchema)?.paths)
+    return new Set(this.#files.readIfIntact<ListRecord>(fileOf(this.#dataPath), recordSchema)?.paths)
   }
 
   add(paths: Iterable<string>): void {
@@ -44,9 +45,24 @@ export class EditedFiles {
   }
 
   #save(paths: ReadonlySet<string>): void {
-    this.#files.writeOrRemove(this.#file, paths.size > 0 ? { paths: [...paths] } : undefined)
+    const record: ListRecord = { dataPath: this.#dataPath, paths: [...paths] }
+    this.#files.writeOrRemove(fileOf(this.#dataPath), paths.size > 0 ? record : undefined)
   }
 }
+
+/** The host's paths of the data that has a list. */
+export const listedDataPaths = (files: RecoveryFiles): string[] =>
+  files
+    .namesIn(folder)
+    .flatMap((name) => files.readIfIntact<ListRecord>(jsonFileIn(folder, name), recordSchema)?.dataPath ?? [])
+
+export const removeEditedFiles = (files: RecoveryFiles, dataPath: string): void =>
+  files.writeOrRemove(fileOf(dataPath), undefined)
+
+export const removeAllEditedFiles = (files: RecoveryFiles): void =>
+  fs.rmSync(`${files.directory}/${folder}`, { recursive: true, force: true })
+
+const fileOf = (dataPath: string): string => jsonFileIn(folder, hash('sha256', dataPath).slice(0, 16))
 
 /** @param file a descriptor */
 export function isSqlite(file: number): boolean {

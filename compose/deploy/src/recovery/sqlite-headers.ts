@@ -31,13 +31,13 @@ export class SqliteHeaders {
     const { path, stats } = found
     if (!stats.isFile() || stats.size === 0n || stats.size % pageSizeMin !== 0n) return false
     const fingerprint = fingerprintOf(path, stats)
-    if (!this.#known.has(fingerprint) && readFound(found, isSqlite)) return true
-    if (this.#isQuiet({ changedAt: Number(stats.ctimeMs) })) this.#found.add(fingerprint)
-    return false
+    const isDatabase = this.#known.has(fingerprint) ? false : readFound(found, isSqlite)
+    if (isDatabase === false && this.#isQuiet({ changedAt: Number(stats.ctimeMs) })) this.#found.add(fingerprint)
+    return isDatabase === true
   }
 }
 
-/** Call during the visit. @param read gets a descriptor @returns undefined if the file has vanished */
+/** Call during the visit. @param read gets a descriptor @returns undefined if the file cannot be opened now */
 export function readFound<T>({ source, stats }: FoundEntry, read: (file: number) => T): T | undefined {
   const file = openFile('', typeof source === 'string' ? toBytes(source) : source.toString('latin1'), inodeOf(stats))
   if (file === undefined) return undefined

@@ -1,23 +1,24 @@
 /** Copies the data of a backup as it was at one moment, and tells restic where to read each item. */
 import fs from 'node:fs'
 import { posix } from 'node:path'
-import { formatDuration } from 'registry/duration'
 import type { Millis } from 'registry/model'
 import { placeOf } from '../helper/moves/survey.ts'
-import { isWithin, toBuffer } from '../helper/protocol.ts'
+import { isWithin } from '../helper/protocol.ts'
 import type { BackupJob } from '../model/backups/recovery-plan.ts'
 import { sizeText } from '../model/data-places.ts'
 import type { ContainerDetails } from '../model/docker-shapes.ts'
 import { messageOf } from '../model/errors.ts'
 import { BackupViews, type View, type ViewedItem } from './backup-views.ts'
 import type { RecoveryContext } from './context.ts'
-import { crowdedMountOf, writeOnceRemedyOf } from './crowded-mounts.ts'
+import { CopyAdvice } from './copy-advice.ts'
 import { type DataItem, hasReliableTimes } from './data-items.ts'
-import { holdsDatabase } from './database-search.ts'
+import { removeAllEditedFiles } from './edited-files.ts'
 import { createEmptyCopy } from './empty-copy.ts'
 import { Freezer, PauseTooLong } from './freezer.ts'
 import { KeptCopies, type KeptCopy } from './kept-copies.ts'
-import { type LinkedData, LinkTrees, linksFolder } from './links/link-trees.ts'
+import { EditSearch } from './links/edit-search.ts'
+import { LinkTrees, linksFolder } from './links/link-trees.ts'
+import { StagedWriteOnce } from './links/staged-write-once.ts'
 import { diskUsage } from './programs.ts'
 import type { CopyRules } from './staged-copy.ts'
 import { isForeign } from './trees/foreign-entries.ts'
@@ -38,7 +39,7 @@ class CopiesDoNotFit extends NoRoomForCopy {
 /**
  * - `frozen` is copied during the pause.
  * - `unfrozen` is copied outside the pause, unless it is large or the disk lacks room.
- * - `linked` gets a tree of hard links outside the pause, if possible.
+ * - `linked` gets a tree of hard links outside the pause, if possible. Its edited files are copied during the pause.
  * - `empty` gets a copy without entries.
  * - With `live`, restic reads the original.
  */
@@ -54,14 +55,17 @@ interface StagingRequest {
   excluded: readonly string[]
   /** The running containers that can change the frozen sources. */
   writers: readonly ContainerDetails[]
+  /** The running containers that can change each linked source, by its path. They are frozen if that source has edited files. */
+  editors: ReadonlyMap<string, readonly ContainerDetails[]>
+  /** The longest pause that the frozen sources allow. */
   limit: Millis
 }
 
 /** What one backup holds until its release. The maps are by the path of the original. */
 interface StagedParts {
+  /** Of the frozen and unfrozen sources. */
   copies: KeptCopy[]
-  /** A text explains why the item has no tree. */
-  links: Map<string, LinkedData | string>
+  writeOnce: Map<string, StagedWriteOnce>
   emptyCopies: Map<string, string>
   sizes: Map<string, number>
   views: BackupViews
@@ -70,6 +74,8 @@ interface StagedParts {
 export interface StagedBackup {
   at: Millis
   pause: Millis
+  /** Whether the pause has copied files of this source. */
+  isFrozen(source: StagedSource): boolean
   sizeOf(source: StagedSource): number
   /** What the user should know about this source, as texts of `BackupNotice`. */
   noticesOf(source: StagedSource): string[]
@@ -85,6 +91,8 @@ export interface StagedBackup {
 /** After a longer pass, another pass copies what has changed meanwhile. */
 const shortPass: Millis = 10_000
 const passesMax = 3
+/** A pause is repeated for an edited file that has appeared just before the pause. */
+const pausesMax = 3
 const deferredBytesMax = 24e6
 const unfrozenSizeMax = 100e6
 
@@ -93,6 +101,8 @@ export class Stagings {
   readonly #copies: KeptCopies
   readonly #links: LinkTrees
   readonly #freezer: Freezer
+  /** By the path of the write-once data. */
+  readonly #searches = new Map<string, EditSearch>()
 
   constructor(context: RecoveryContext, freezer = new Freezer(context)) {
     this.#context = context
@@ -109,6 +119,7 @@ export class Stagings {
 
   /** Removes everything that an earlier process has left. */
   cleanUp(): Promise<void> {
+    removeAllEditedFiles(this.#context.files)
     return this.#copies.removeAll()
   }
 
@@ -128,38 +139,40 @@ export class Stagings {
     await this.#links.freeDeletedFiles()
   }
 
-  /** Freezes the writers once. Calls must not overlap. @throws NoRoomForCopy */
+  /** Calls must not overlap. @throws NoRoomForCopy */
   async stage(request: StagingRequest): Promise<StagedBackup> {
     const { project, sources, excluded } = request
     const views = new BackupViews(this.#context, excluded)
-    const parts: StagedParts = { copies: [], links: new Map(), emptyCopies: new Map(), sizes: new Map(), views }
+    const writeOnce = this.#writeOnceOf(request)
+    const parts: StagedParts = { copies: [], writeOnce, emptyCopies: new Map(), sizes: new Map(), views }
     const { copies, sizes } = parts
     const sizeOf = ({ place }: DataItem): number => sizes.get(place.path) ?? 0
-    // The data may have been ordinary data until now.
-    const uncopied = [...itemsOf(sources, 'linked'), ...itemsOf(sources, 'empty')].map(({ place }) => place.path)
-    if (uncopied.length > 0) await this.#copies.dropIdle(({ item }) => uncopied.includes(item.place.path))
+    const advice = new CopyAdvice(this.#context, [...writeOnce.values()])
     try {
       await this.#createEmptyCopies(parts, itemsOf(sources, 'empty'))
-      await this.#link(parts, request)
+      for (const data of writeOnce.values()) await data.prepare()
+      // The data may have been ordinary data until now.
+      const uncopied = [...writeOnce.keys(), ...parts.emptyCopies.keys()]
+      if (uncopied.length > 0) await this.#copies.dropIdle(({ item }) => uncopied.includes(item.place.path))
       await this.#measure(parts, request)
       for (const item of outermost(itemsOf(sources, 'frozen')))
         copies.push(this.#copies.take(project, item, sizeOf(item)))
-      await this.#makeRoom(copies)
-      const moment = await this.#copyFrozen(parts, request)
+      const moment = await this.#copyMoment(parts, request)
       for (const item of outermost(itemsOf(sources, 'unfrozen').filter((each) => sizeOf(each) <= unfrozenSizeMax)))
         if (!copies.some((copy) => covers(copy.item, item)))
           copies.push(...(await this.#copyUnfrozen(item, sizeOf(item), request)))
-      return await this.#backupOf(parts, moment)
+      return await this.#backupOf(parts, moment, advice)
     } catch (error) {
-      const advice = error instanceof PauseTooLong ? await this.#pauseAdvice(copies, request) : undefined
-      await this.#release(parts, (copy) => (advice ? this.#copies.keep(copy) : this.#copies.drop(copy)))
+      const isTooLong = error instanceof PauseTooLong
+      await this.#release(parts, (copy) => (isTooLong ? this.#copies.keep(copy) : this.#copies.drop(copy)))
+      if (isTooLong) throw new Error(await advice.forLongPause(allCopiesOf(parts), error.limit))
       if (error instanceof CopiesDoNotFit)
-        throw new NoRoomForCopy(error.message + (await this.#writeOnceAdvice(error.copies, ({ size }) => size)))
+        throw new NoRoomForCopy(error.message + (await advice.forCostliest(error.copies, ({ size }) => size)))
       if (/no space left|quota exceeded/i.test(messageOf(error)))
         throw new NoRoomForCopy(`a disk of ${this.#context.host} became full during the copy. Free some space`, {
           cause: error,
         })
-      throw advice ? new Error(advice) : error
+      throw error
     }
   }
 
@@ -168,34 +181,50 @@ export class Stagings {
       emptyCopies.set(path, await createEmptyCopy(this.#context.root + path, views.createDirectory('empty')))
   }
 
-  async #link({ links }: StagedParts, { sources, excluded }: StagingRequest): Promise<void> {
+  #writeOnceOf({ sources, excluded }: StagingRequest): Map<string, StagedWriteOnce> {
     const linked = sources.filter((source) => source.mode === 'linked')
+    const writeOnce = new Map<string, StagedWriteOnce>()
     for (const [path, group] of Map.groupBy(linked, ({ item }) => item.place.path)) {
+      const { item } = group[0] as StagedSource
       const jobs = group.map(({ job }) => job)
-      const data = await this.#links.open((group[0] as StagedSource).item, jobs, excluded)
-      links.set(path, data)
-      if (typeof data !== 'string') await data.update('all')
+      if (!this.#searches.has(path)) this.#searches.set(path, new EditSearch(this.#context, path))
+      const search = jobs.some(({ pauseMax }) => pauseMax > 0) ? this.#searches.get(path) : undefined
+      const settings = { item, jobs, excluded, search, links: this.#links, copies: this.#copies }
+      writeOnce.set(path, new StagedWriteOnce(this.#context.root, settings))
     }
+    return writeOnce
   }
 
-  /** The pass over a tree of hard links has counted its data already. */
-  async #measure({ links, sizes }: StagedParts, { sources, excluded }: StagingRequest): Promise<void> {
+  async #measure({ sizes }: StagedParts, { sources, excluded }: StagingRequest): Promise<void> {
     for (const { item, mode } of sources) {
       const { path } = item.place
-      if (mode === 'empty' || sizes.has(path) || (mode === 'linked' && completeTreeOf(links.get(path)))) continue
-      sizes.set(path, await diskUsage(this.#context.root + path, excluded))
+      if (mode !== 'empty' && mode !== 'linked' && !sizes.has(path))
+        sizes.set(path, await diskUsage(this.#context.root + path, excluded))
     }
   }
 
-  async #copyFrozen(
-    { copies, links }: StagedParts,
-    { writers, limit, excluded }: StagingRequest,
-  ): Promise<Pick<StagedBackup, 'at' | 'pause'>> {
-    const trees = [...links.values()].flatMap((data) => completeTreeOf(data) ?? [])
+  async #copyMoment(parts: StagedParts, request: StagingRequest): Promise<Pick<StagedBackup, 'at' | 'pause'>> {
+    const writeOnce = [...parts.writeOnce.values()]
+    for (let count = 1; ; count++) {
+      await this.#makeRoom(allCopiesOf(parts))
+      const moment = await this.#copyFrozen(parts, request)
+      const incomplete: StagedWriteOnce[] = []
+      for (const data of writeOnce) if (!(await data.complete())) incomplete.push(data)
+      if (incomplete.length === 0 || count === pausesMax) return moment
+      for (const data of writeOnce) await data.prepare()
+    }
+  }
+
+  async #copyFrozen(parts: StagedParts, request: StagingRequest): Promise<Pick<StagedBackup, 'at' | 'pause'>> {
+    const { writers, limit } = freezeOf(parts, request)
+    const copies = allCopiesOf(parts)
+    const trees = [...parts.writeOnce.values()]
     const { now } = this.#context
     const spareMemory = { bytes: deferredBytesMax }
-    for (const copy of copies)
-      await copy.content.begin(this.#rulesOf(copy, excluded, hasReliableTimes(copy.item.place), spareMemory))
+    for (const copy of copies) {
+      const rules = this.#rulesOf(copy, request.excluded, hasReliableTimes(copy.item.place), spareMemory)
+      await copy.content.begin({ ...rules, selection: trees.find((data) => data.copy === copy)?.selection })
+    }
     const early = writers.length > 0 ? copies.filter(({ item }) => hasReliableTimes(item.place)) : []
     for (let pass = 1, duration = Infinity; pass <= passesMax && duration > shortPass; pass++) {
       const start = performance.now()
@@ -277,79 +306,75 @@ export class Stagings {
     )
   }
 
-  async #pauseAdvice(copies: readonly KeptCopy[], { limit }: StagingRequest): Promise<string> {
-    const failure = `copying the changed files would pause the service for more than ${formatDuration(limit)}, so the backup was cancelled`
-    const remedy = 'the label rollcall.backup.max-pause, or keep the data on XFS or btrfs'
-    const crowding = (await Promise.all(copies.map((copy) => this.#crowdingOf(copy, limit)))).find(Boolean)
-    return crowding
-      ? `${failure}: ${crowding}. Otherwise raise ${remedy}`
-      : `${failure}. Raise ${remedy}${await this.#writeOnceAdvice(copies, ({ content }) => content.cost.duration)}`
-  }
-
-  /** A further sentence about the copy with the highest cost; '' for a database or a single file. */
-  async #writeOnceAdvice(copies: readonly KeptCopy[], costOf: (copy: KeptCopy) => number): Promise<string> {
-    const { item, project } = copies.reduce((one, other) => (costOf(other) > costOf(one) ? other : one))
-    if (item.place.type !== 'directory' || (await holdsDatabase(this.#context, item))) return ''
-    return `. If the files in ${item.title} are added and deleted, but not edited, ${writeOnceRemedyOf(this.#context, project, item)}`
-  }
-
-  #crowdingOf({ item, project, content }: KeptCopy, pause: Millis): Promise<string | undefined> {
-    return crowdedMountOf(this.#context, project, [{ item, ...content.cost }], pause)
-  }
-
-  async #backupOf(parts: StagedParts, { at, pause }: Pick<StagedBackup, 'at' | 'pause'>): Promise<StagedBackup> {
-    const { copies, links, views } = parts
+  async #backupOf(
+    parts: StagedParts,
+    { at, pause }: Pick<StagedBackup, 'at' | 'pause'>,
+    advice: CopyAdvice,
+  ): Promise<StagedBackup> {
+    const { copies, views } = parts
     const crowdings = new Map<string, string | undefined>()
-    for (const copy of copies) crowdings.set(copy.item.place.path, await this.#crowdingOf(copy, pause))
-    const noticesOf = ({ item, mode }: StagedSource): string[] => {
-      if (mode === 'linked') return unlinkedNotices(item, links.get(item.place.path))
-      const crowding = mode === 'frozen' && crowdings.get(item.place.path)
-      return crowding ? [crowding] : []
+    for (const copy of copies) crowdings.set(copy.item.place.path, await advice.crowdingOf(copy, pause))
+    const noticesOf = (source: StagedSource): string[] => {
+      const crowding = source.mode === 'frozen' && crowdings.get(source.item.place.path)
+      return crowding ? [crowding] : (writeOnceIn(parts, source)?.notices ?? [])
     }
+    const isFrozen = (source: StagedSource): boolean =>
+      source.mode === 'frozen' || writeOnceIn(parts, source)?.copy !== undefined
     const view: StagedBackup['view'] = (repository, sources, files) => {
       const items = sources.map((source) => viewedItemOf(parts, source))
       return views.viewOf(repository, items, files)
     }
     let released: Promise<void> | undefined
     const release = (): Promise<void> => (released ??= this.#release(parts, (copy) => this.#copies.keep(copy)))
-    return { at, pause, sizeOf: (source) => sizeIn(parts, source), noticesOf, view, release }
+    return { at, pause, isFrozen, sizeOf: (source) => sizeIn(parts, source), noticesOf, view, release }
   }
 
-  async #release({ copies, links, views }: StagedParts, releaseCopy: (copy: KeptCopy) => Promise<void>): Promise<void> {
-    for (const data of links.values()) if (typeof data !== 'string') data.release()
-    await views.remove()
-    for (const copy of copies) await releaseCopy(copy)
+  async #release(parts: StagedParts, releaseCopy: (copy: KeptCopy) => Promise<void>): Promise<void> {
+    for (const data of parts.writeOnce.values()) await data.release()
+    await parts.views.remove()
+    for (const copy of allCopiesOf(parts)) await releaseCopy(copy)
   }
 }
 
 const itemsOf = (sources: readonly StagedSource[], mode: StagedSource['mode']): DataItem[] =>
   sources.flatMap((source) => (source.mode === mode ? source.item : []))
 
-const completeTreeOf = (data: LinkedData | string | undefined): LinkedData | undefined =>
-  typeof data === 'object' && data.reading.obstacle === '' ? data : undefined
+const allCopiesOf = ({ copies, writeOnce }: StagedParts): KeptCopy[] => [
+  ...copies,
+  ...[...writeOnce.values()].flatMap(({ copy }) => copy ?? []),
+]
 
-function sizeIn({ links, sizes }: StagedParts, { item: { place }, mode }: StagedSource): number {
-  if (mode === 'empty') return 0
-  const data = links.get(place.path)
-  return sizes.get(place.path) ?? (typeof data === 'object' ? data.reading.bytes : 0)
+const writeOnceIn = ({ writeOnce }: StagedParts, { item, mode }: StagedSource): StagedWriteOnce | undefined =>
+  mode === 'linked' ? writeOnce.get(item.place.path) : undefined
+
+/** Adds the writers and the limits of the write-once data that has edited files. */
+function freezeOf(
+  { copies, writeOnce }: StagedParts,
+  request: StagingRequest,
+): Pick<StagingRequest, 'writers' | 'limit'> {
+  const edited = [...writeOnce.values()].filter(({ copy }) => copy)
+  const writers = [...request.writers, ...edited.flatMap(({ item }) => request.editors.get(item.place.path) ?? [])]
+  const limits = edited.flatMap(({ jobs }) => jobs.map(({ pauseMax }) => pauseMax)).filter((limit) => limit > 0)
+  return {
+    writers: [...new Map(writers.map((each) => [each.Id, each])).values()],
+    limit: Math.min(...limits, copies.length > 0 ? request.limit : Infinity),
+  }
 }
 
-function viewedItemOf({ copies, links, emptyCopies }: StagedParts, { item, mode }: StagedSource): ViewedItem {
+function sizeIn(parts: StagedParts, source: StagedSource): number {
+  if (source.mode === 'empty') return 0
+  return writeOnceIn(parts, source)?.size ?? parts.sizes.get(source.item.place.path) ?? 0
+}
+
+function viewedItemOf(parts: StagedParts, source: StagedSource): ViewedItem {
+  const { copies, emptyCopies } = parts
+  const { item, mode } = source
   const { path } = item.place
   if (mode === 'empty') return { item, copy: emptyCopies.get(path), omitted: [] }
-  if (mode === 'linked') {
-    const tree = completeTreeOf(links.get(path))
-    const omitted = tree && [...tree.reading.omitted].map((each) => `${toBuffer(each)}`)
-    return { item, copy: tree?.top, omitted }
-  }
+  const writeOnce = writeOnceIn(parts, source)
+  if (writeOnce) return { ...writeOnce.viewed(), item }
   const copy = mode === 'live' ? undefined : copies.find((each) => covers(each.item, item))
   return { item, copy: copy && pathInCopy(copy, item), omitted: copy?.item.place.path === path ? [] : undefined }
-}
-
-function unlinkedNotices({ title }: DataItem, data: LinkedData | string | undefined): string[] {
-  const obstacle = typeof data === 'object' ? data.reading.obstacle : data
-  if (!obstacle) return []
-  return [`the backup reads ${title} directly, and may lack files that are deleted or renamed meanwhile: ${obstacle}`]
 }
 
 /** Whether a copy of `outer` includes `inner`. */

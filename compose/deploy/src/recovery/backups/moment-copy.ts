@@ -14,15 +14,17 @@ import { plannedMounts, unitNameOf } from '../../model/failover/failover-plan.ts
 import { union } from '../../model/lists.ts'
 import { storedFormat } from '../../model/stored-json.ts'
 import { manifestsFile, manifestsTextOf } from '../backed-up-manifests.ts'
+import type { View } from '../backup-views.ts'
 import type { RecoveryContext } from '../context.ts'
-import { containersOfService, type DataItem, dataItemsOf, rootOwnerOf, usersOf } from '../data-items.ts'
+import { containersOfService, type DataItem, dataItemsOf, rootOwnerOf } from '../data-items.ts'
 import type { Upload } from '../restic.ts'
 import type { StagedBackup, StagedSource, Stagings } from '../staging.ts'
+import { writersOf } from '../writers.ts'
 import { describeService, type ServiceDescription } from './container-descriptions.ts'
 import { dataIdentityOf } from './data-identities.ts'
 
 export interface ServiceCopy {
-  upload: Upload
+  upload: Upload & View
   counter: number
   bytes: number
   pause: Millis
@@ -42,10 +44,12 @@ interface Observation {
   job: BackupJob
   items: DataItem[]
   skipped: string[]
-  /** The running containers that can change the ordinary items. */
-  writers: ContainerDetails[]
-  /** Changes when such a container starts or stops, or when an item is replaced that is not disposable. */
-  signature: string
+  /** The containers that can change the ordinary items. */
+  writers: readonly ContainerDetails[]
+  /** The containers that can change each write-once item, by its path. */
+  editors: Map<string, readonly ContainerDetails[]>
+  /** Changes when an item is replaced that is not disposable. */
+  identities: string
   description?: ServiceDescription | undefined
 }
 
@@ -77,7 +81,7 @@ export async function copyMoment(
         (error) => void each.skipped.push(`the description of the containers is unavailable (${messageOf(error)})`),
       )
     const frozen = observations.filter(isFrozen)
-    const writers = frozen.flatMap((each) => each.writers).filter(({ State }) => State.Status !== 'paused')
+    const editors = observations.flatMap((each) => [...each.editors])
     const sources = observations.flatMap(sourcesToStage)
     const table = new MountTable(root)
     const [result] = await Promise.allSettled([
@@ -87,13 +91,14 @@ export async function copyMoment(
         excluded: union(...sources.map(({ item }) => table.networkPointsBelow(item.place.path))).map(
           (point) => root + point,
         ),
-        writers: [...new Map(writers.map((each) => [each.Id, each])).values()],
+        writers: frozen.flatMap(({ writers }) => writers.filter(isRunning)),
+        editors: new Map(editors.map(([path, containers]) => [path, containers.filter(isRunning)])),
         limit: frozen.length === 0 ? 0 : Math.min(...frozen.map(({ job }) => job.pauseMax)),
       }),
     ])
     let moment: MomentCopy | undefined
     try {
-      if (await haveChanged(context, observations)) continue
+      if (await haveChanged(context, observations, result.status === 'fulfilled' ? result.value : undefined)) continue
       if (result.status === 'rejected') throw result.reason
       const shared = {
         rootOwner: await rootOwnerOf(context),
@@ -111,6 +116,8 @@ export async function copyMoment(
 }
 
 const isKept = ({ mode }: DataItem): boolean => mode !== 'disposable'
+
+const isRunning = ({ State }: ContainerDetails): boolean => State.Status === 'running'
 
 const isFrozen = ({ job, items }: Observation): boolean => job.pauseMax > 0 && items.some(({ mode }) => !mode)
 
@@ -156,7 +163,7 @@ function serviceCopyOf(
     ...(manifests && { [manifestsFile]: manifests }),
     ...(description && { [containersFile]: JSON.stringify({ format: storedFormat, service, ...description.content }) }),
   })
-  const pause = isFrozen(observation) ? staged.pause : 0
+  const pause = job.pauseMax > 0 && items.some((item) => staged.isFrozen(sourceOf(job, item))) ? staged.pause : 0
   return {
     upload: { ...view, at, host, tags: tagsOf(facts) },
     counter: shared.counter ?? 0,
@@ -167,11 +174,26 @@ function serviceCopyOf(
   }
 }
 
-async function haveChanged(context: RecoveryContext, observations: readonly Observation[]): Promise<boolean> {
+/** @param staged undefined after a failure, which any writer may have caused */
+async function haveChanged(
+  context: RecoveryContext,
+  observations: readonly Observation[],
+  staged: StagedBackup | undefined,
+): Promise<boolean> {
   const all = await context.engine.containers.list({})
-  for (const { job, signature } of observations)
-    if ((await observe(context, job, all).catch(() => undefined))?.signature !== signature) return true
+  for (const before of observations) {
+    const { job, items } = before
+    const edited = items.filter((item) => staged?.isFrozen(sourceOf(job, item)) ?? true)
+    const after = await observe(context, job, all).catch(() => undefined)
+    if (after === undefined || signatureOf(after, edited) !== signatureOf(before, edited)) return true
+  }
   return false
+}
+
+/** Changes when an item is replaced, or when a writer of the ordinary or of these items starts or stops. */
+function signatureOf({ writers, editors, identities }: Observation, items: readonly DataItem[]): string {
+  const containers = [...writers, ...items.flatMap(({ place }) => editors.get(place.path) ?? [])]
+  return JSON.stringify([containers.map(({ Id, State }) => [Id, State.Status, State.StartedAt]).sort(), identities])
 }
 
 async function observe(
@@ -179,7 +201,7 @@ async function observe(
   job: BackupJob,
   all: readonly ContainerSummary[],
 ): Promise<Observation> {
-  const { engine, files, host, root } = context
+  const { files, host, root } = context
   const { project, service } = job
   if (files.isSwapping(project)) throw new Error(`a restore of project ${project} is unfinished. Run the restore again`)
   const present = containersOfService(all, project, service).map((each) => mountListOf(each, job.dataModes))
@@ -193,15 +215,17 @@ async function observe(
   const keptItems = items.filter(isKept)
   const missing = keptItems.find(({ place }) => place.type === 'missing')
   if (missing) throw new Error(`${missing.title} does not exist on ${host}`)
-  const ordinaryItems = items.filter(({ mode }) => !mode)
-  const users = await usersOf(context, all, ordinaryItems, { writersOnly: true })
-  const details = (await Promise.all(users.map(({ Id }) => engine.containers.find(Id)))).flatMap((each) => each ?? [])
-  const signature = JSON.stringify([
-    details.map(({ Id, State }) => [Id, State.Status, State.StartedAt]).sort(),
+  const writers = await writersOf(
+    context,
+    items.filter(({ mode }) => !mode),
+  ).find()
+  const editors = new Map<string, readonly ContainerDetails[]>()
+  for (const item of items.filter(({ mode }) => mode === 'write-once'))
+    editors.set(item.place.path, await writersOf(context, [item]).find())
+  const identities = JSON.stringify(
     keptItems.map(({ place }) => [place.path, `${lstatSync(root + place.path, { bigint: true }).ino}`]),
-  ])
-  const writers = details.filter(({ State }) => /^(running|paused)$/.test(State.Status))
-  return { job, items, skipped: union(skipped, innerNetworkMounts(root, items)), writers, signature }
+  )
+  return { job, items, skipped: union(skipped, innerNetworkMounts(root, items)), writers, editors, identities }
 }
 
 /** A prune removes a finished job, but the other members of its unit may read what only that job writes. */

@@ -14,7 +14,7 @@ import { type ListedEntry, listedEntryOf, readAttributes } from '../trees/tree.t
 import { type FoundEntry, nativePath, unlessVanished, type VisitEntries, walkTree } from '../trees/walk.ts'
 import { isTurnOver, nextTurn } from '../turns.ts'
 
-interface LinkPassSettings {
+export interface LinkPassSettings {
   /** The original directory. This and the next two fields are paths in this container. */
   top: string
   tree: string
@@ -28,6 +28,8 @@ interface LinkPassSettings {
   known: Fingerprints
   /** Whether to leave out the files of the known directories. */
   isQuick: boolean
+  /** Whether to treat an entry other than a directory as missing. */
+  isLeftOut(found: FoundEntry): boolean
   /** Decides about an entry that the original no longer has. */
   mayRemove(path: string): boolean
   /** Called for each entry that the original has, unless the pass leaves the entry out. */
@@ -72,12 +74,12 @@ export class LinkPass {
   }
 
   async run(): Promise<void> {
-    const { top, excluded } = this.#settings
+    const { top, excluded, isLeftOut } = this.#settings
     await walkTree(
       { top, excluded, isStrict: false, signal: undefined },
       {
         directory: (found, visitEntries) => this.#visitDirectory(found, visitEntries),
-        other: (found) => void this.#noteFound(found.path, this.#link(found)),
+        other: (found) => void this.#noteFound(found.path, isLeftOut(found) ? undefined : this.#link(found)),
       },
     )
     await this.#endSlice()
@@ -143,7 +145,7 @@ export class LinkPass {
     this.#parent = outer
   }
 
-  /** @param outcome undefined if the original has vanished */
+  /** @param outcome undefined if the original has vanished, or is left out */
   #noteFound(path: string, outcome: Outcome | undefined): void {
     if (outcome === undefined) return
     this.#parent.outcomes.add(outcome)

@@ -2,6 +2,8 @@
  * Decides where the trees of hard links lie, and how long they stay. A tree belongs to one directory of write-once data, and lies on the same
  * mount, where no container can change it. It outlasts this process, because new links would make restic read all files again.
  *
+ * A backup that must not share a busy tree gets a further tree, which stays for the same reason.
+ *
  * A tree keeps deleted files allocated until its next pass, so it goes as soon as no backup needs it.
  */
 import { hash } from 'node:crypto'
@@ -19,17 +21,21 @@ import type { RecoveryContext } from '../context.ts'
 import { type DataItem, usersOf } from '../data-items.ts'
 import { removePaths } from '../programs.ts'
 import { keptCopyPrefix } from '../trees/foreign-entries.ts'
-import { LinkTree, type PassExtent, type TreeReading } from './link-tree.ts'
+import { type IsEdited, LinkTree, type PassExtent, type ReadingRules, type TreeReading } from './link-tree.ts'
 
 /** One backup's use of the tree of one item. */
 export interface LinkedData {
   /** The path of the tree. */
   top: string
+  /** Holds the tree. */
+  directory: string
   reading: Readonly<TreeReading>
   /** Never fails. */
-  update(extent: PassExtent): Promise<void>
-  /** Call when the uploads have ended. */
-  release(): void
+  update(extent: PassExtent, isEdited: IsEdited): Promise<void>
+  /** As `LinkTree.insert`. */
+  insert(copy: string, paths: ReadonlySet<string>): Promise<void>
+  /** Call when the uploads have ended. Never fails. */
+  release(): Promise<void>
 }
 
 /** Field names are stored; never rename them. */
@@ -51,6 +57,8 @@ interface KeptTree {
   record: TreeRecord
   /** On the monotonic clock. */
   tidiedAt: Millis
+  /** Whether a backup has used another tree of the original since this tree's last pass. */
+  isBehind: boolean
 }
 
 /** In the layout of `KeptCopies.removeAll`, so that release 0.8.0 removes the trees after a downgrade. */
@@ -62,7 +70,7 @@ const tidyInterval: Millis = 300_000
 
 export class LinkTrees {
   readonly #context: RecoveryContext
-  /** By the ID, which follows from the path and the inode of the original. */
+  /** By the ID, which follows from the path and the inode of the original, and from the number of the tree. */
   readonly #trees = new Map<string, KeptTree>()
   /** By the ID. */
   readonly #queues = new SerialQueues()
@@ -85,42 +93,32 @@ export class LinkTrees {
   }
 
   /** @param jobs the backups that include the item @returns why the item can have no tree, if so */
-  async open(item: DataItem, jobs: readonly BackupJob[], excluded: readonly string[]): Promise<LinkedData | string> {
-    const { root, files, now } = this.#context
+  async open(item: DataItem, jobs: readonly BackupJob[], rules: ReadingRules): Promise<LinkedData | string> {
+    const { root, now } = this.#context
     const { path, mountPoint, mountsBelow } = item.place
     if (mountPoint === path)
       return 'it is a mount point, so its disk has no other place for hard links. Keep the files in a subdirectory, and mount that subdirectory'
-    const inner = mountsBelow.find((point) => !excluded.some((each) => isWithin(root + point, each)))
+    const inner = mountsBelow.find((point) => !rules.excluded.some((each) => isWithin(root + point, each)))
     if (inner) return `it includes another mount at ${inner}, which hard links cannot reach`
     const inode = this.#inodeOf(path)
-    const id = hash('sha256', `${inode} ${path}`).slice(0, 12)
     const repositories = jobs.map(repositoryNameOf)
     const record = { path, inode, repositories, modeKeys: modeKeysOf(item, jobs), usedAt: now() }
-    const open = async (): Promise<LinkedData | string> => {
-      const directory = this.#trees.get(id)?.directory ?? `${this.#parentOf(item)}/${nameOf(id)}`
-      const writer = await this.#writerOf(item, directory)
-      if (writer) {
-        if (this.#trees.get(id)?.tree.isIdle) await this.#remove(id, directory)
-        return `the container ${writer} could change its hard links in ${posix.dirname(directory.slice(root.length))}`
-      }
-      const link = `${files.folder(folder)}/${id}`
-      files.write(`${folder}/${id}.json`, record)
-      if (!fs.lstatSync(link, { throwIfNoEntry: false })) fs.symlinkSync(directory, link)
-      const kept = this.#trees.get(id) ?? this.#add(id, directory, record)
-      kept.record = record
-      providePrivateDirectory(directory)
-      return this.#read(id, kept.tree, excluded)
+    for (const kept of this.#trees.values()) kept.isBehind ||= kept.record.path === path
+    for (let number = 0; ; number++) {
+      const id = hash('sha256', `${inode} ${path}${number > 0 ? `\0${number}` : ''}`).slice(0, 12)
+      const data = await this.#queues
+        .run(id, () => this.#openTree(id, item, record, rules))
+        .catch((error) => `its hard links cannot be created (${messageOf(error)})`)
+      if (data !== undefined) return data
     }
-    return this.#queues.run(id, open).catch((error) => `its hard links cannot be created (${messageOf(error)})`)
   }
 
-  /** Removes the trees that none of these backups needs. On a full disk, frees the files that the services have deleted. */
+  /** Removes the trees that none of these backups needs. Frees the deleted files on a full disk, and in the trees that the last backup has not used. */
   async trim(jobs: readonly BackupJob[]): Promise<void> {
     for (const [id, kept] of [...this.#trees].filter(([, { tree }]) => tree.isIdle))
       await this.#whileIdle(id, async (table) => {
         if (!this.#isNeeded(kept, jobs, table)) await this.#remove(id, kept.directory)
-        else if (performance.now() - kept.tidiedAt > tidyInterval && this.#context.usableSpace(kept.directory) === 0)
-          await this.#tidy(kept, table)
+        else if (this.#needsTidying(kept)) await this.#tidy(kept, table)
       })
   }
 
@@ -141,12 +139,39 @@ export class LinkTrees {
     }
   }
 
-  #read(id: string, tree: LinkTree, excluded: readonly string[]): LinkedData {
-    const reading = tree.open(excluded)
+  /** @returns undefined if another backup is in the way */
+  async #openTree(
+    id: string,
+    item: DataItem,
+    record: TreeRecord,
+    rules: ReadingRules,
+  ): Promise<LinkedData | string | undefined> {
+    const { root, files } = this.#context
+    if (this.#trees.get(id)?.tree.admits(rules) === false) return undefined
+    const directory = this.#trees.get(id)?.directory ?? `${this.#parentOf(item)}/${nameOf(id)}`
+    const writer = await this.#writerOf(item, directory)
+    if (writer) {
+      if (this.#trees.get(id)?.tree.isIdle) await this.#remove(id, directory)
+      return `the container ${writer} could change its hard links in ${posix.dirname(directory.slice(root.length))}`
+    }
+    const link = `${files.folder(folder)}/${id}`
+    files.write(`${folder}/${id}.json`, record)
+    if (!fs.lstatSync(link, { throwIfNoEntry: false })) fs.symlinkSync(directory, link)
+    const kept = this.#trees.get(id) ?? this.#add(id, directory, record)
+    kept.record = record
+    kept.isBehind = false
+    providePrivateDirectory(directory)
+    return this.#read(id, kept, rules)
+  }
+
+  #read(id: string, { tree, directory }: KeptTree, rules: ReadingRules): LinkedData {
+    const reading = tree.open(rules)
     return {
       top: tree.top,
+      directory,
       reading,
-      update: (extent) => this.#queues.run(id, () => tree.update(reading, extent)),
+      update: (extent, isEdited) => this.#queues.run(id, () => tree.update(reading, extent, isEdited)),
+      insert: (copy, paths) => this.#queues.run(id, () => tree.insert(reading, copy, paths)),
       release: () => tree.close(reading),
     }
   }
@@ -161,12 +186,18 @@ export class LinkTrees {
     })
   }
 
+  #needsTidying({ isBehind, tidiedAt, directory }: KeptTree): boolean {
+    return performance.now() - tidiedAt > tidyInterval && (isBehind || this.#context.usableSpace(directory) === 0)
+  }
+
   async #tidy(kept: KeptTree, table: MountTable): Promise<void> {
     const { tree, record } = kept
-    const reading = tree.open(table.pointsBelow(record.path).map((point) => this.#context.root + point))
-    await tree.update(reading, 'changes')
-    tree.close(reading)
+    const excluded = table.pointsBelow(record.path).map((point) => this.#context.root + point)
+    const reading = tree.open({ excluded, isExclusive: false })
+    await tree.update(reading, 'changes', () => false)
+    await tree.close(reading)
     kept.tidiedAt = performance.now()
+    kept.isBehind = false
   }
 
   #isNeeded(kept: KeptTree, jobs: readonly BackupJob[], table: MountTable): boolean {
@@ -217,7 +248,7 @@ export class LinkTrees {
       if (usableSpace(directory) === 0) throw new Error('the disk is full')
     }
     const tree = new LinkTree(root + record.path, directory, requireRoom)
-    const kept = { tree, directory, record, tidiedAt: -Infinity }
+    const kept = { tree, directory, record, tidiedAt: -Infinity, isBehind: false }
     this.#trees.set(id, kept)
     return kept
   }
