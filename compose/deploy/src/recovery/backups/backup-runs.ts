@@ -14,6 +14,7 @@ import type { BackupRanking } from './backup-ranking.ts'
 import type { UploadTask } from './backup-tasks.ts'
 import { copyMoment, type MomentCopy, type ServiceCopy } from './moment-copy.ts'
 import type { TaskHistory } from './task-history.ts'
+import { uploadView } from './view-upload.ts'
 
 /** Of one service. */
 export interface BackupOutcome {
@@ -242,9 +243,9 @@ export class BackupRuns {
       [...this.#transfers].flatMap(([transfer, each]) => (each === target ? [transfer] : []))
     while (running().length >= uploadsPerTarget) await Promise.race(running()).catch(() => {})
     signal.throwIfAborted()
-    const transfer: Promise<void> = this.#context.restic
-      .upload(repository(), { ...upload, signal })
-      .finally(() => this.#transfers.delete(transfer))
+    const transfer: Promise<void> = uploadView(this.#context.restic, repository(), { ...upload, signal }).finally(() =>
+      this.#transfers.delete(transfer),
+    )
     this.#transfers.set(transfer, target)
     await transfer
   }
