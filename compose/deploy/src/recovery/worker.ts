@@ -16,6 +16,7 @@ import type { BackupOutcome } from './backups/backup-runs.ts'
 import { Scheduler } from './backups/scheduler.ts'
 import { StandbyBackups } from './backups/standby-backups.ts'
 import type { RecoveryContext } from './context.ts'
+import { trimEditedFiles } from './edited-files-upkeep.ts'
 import { Freezer, thawLeftovers } from './freezer.ts'
 import { HeldHistories, type PassOutcome } from './histories/held-histories.ts'
 import { removePassedRepositories } from './histories/history-pass.ts'
@@ -93,6 +94,7 @@ export class RecoveryWorker {
       repeat(context, 'run the scheduled jobs', 2000, async () => this.#jobs.startSteps()),
       repeat(context, 'remove unneeded copies', 3000, () => this.#stagings.trim(this.#scheduler.projects)),
       repeat(context, 'remove unneeded hard links', 3000, () => this.trimLinks()),
+      repeat(context, 'remove unneeded lists of edited files', 30_000, () => this.trimEditedFiles()),
       repeat(context, 'report to the agent', 2000, () => this.report()),
       repeat(context, 'look for replaced containers', 500, async () => {
         index = await this.followCluster(index)
@@ -134,6 +136,10 @@ export class RecoveryWorker {
 
   trimLinks(): Promise<void> {
     return this.#stagings.trimLinks(this.#scheduler.jobs)
+  }
+
+  trimEditedFiles(): Promise<void> {
+    return trimEditedFiles(this.#context)
   }
 
   dropCopies(): Promise<void> {
