@@ -7,6 +7,7 @@ import { HostDisk } from '../src/helper/host-disk.ts'
 import { put, read } from './file-site.ts'
 import { directoryOf, imitateImageDirectory, useMounts } from './marked-site.ts'
 import { ProjectBench } from './project-bench.ts'
+import { openDatabase, readOrders } from './sqlite-files.ts'
 
 describe('a move', () => {
   let bench: ProjectBench
@@ -209,6 +210,21 @@ describe('a move', () => {
         'link/added': '7',
       })
       assert.equal(fs.statSync(bench.pathOf('web', '/uploads/a/kept')).ino, earlyInode)
+    })
+
+    it('has each transaction of a database that changes after the early copy, and no outdated log', async () => {
+      mounts.set(bench.rootOf('host1'), 'ext4')
+      await deploy({ uploads: 'write-once' }, ['uploads:/uploads'])
+      const database = openDatabase(bench.pathOf('web', '/uploads/index'), 'wal')
+      database.exec("INSERT INTO orders VALUES ('early')")
+      bench.time += 86_400_000
+      beforeStop(() => {
+        database.exec("INSERT INTO orders VALUES ('late')")
+        database.close()
+      })
+      await move()
+      assert.deepEqual(fs.readdirSync(bench.pathOf('web', '/uploads')), ['index'])
+      assert.deepEqual(readOrders(bench.pathOf('web', '/uploads/index')), ['early', 'late'])
     })
   })
 })
