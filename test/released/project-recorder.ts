@@ -1,12 +1,14 @@
 /** Reads all that the plugin and the recovery processes have stored about a project on Docker hosts, and writes a recording. */
 import assert from 'node:assert/strict'
-import { existsSync, writeFileSync } from 'node:fs'
+import { spawnSync } from 'node:child_process'
+import { existsSync, globSync, writeFileSync } from 'node:fs'
 import { recoveryService } from 'registry/backup-reports'
 import { privateNetworkService } from 'registry/model'
 import type { ContainerSummary, InspectedVolume } from '../../compose/deploy/src/model/docker-shapes.ts'
 import type { DeployCluster } from '../docker/deploy/cluster.ts'
 import type { Project } from '../docker/deploy/project.ts'
 import { type HostName, names, root } from '../docker/hosts.ts'
+import { repositoriesOn } from './receiver-disk.ts'
 import type {
   RecordedContainer,
   RecordedHost,
@@ -30,6 +32,7 @@ export class ProjectRecorder {
   constructor(project: Project, commit: string, fileName: string) {
     if (!releases.some((release) => release.commit === commit))
       throw new Error(`expected a commit that record.ts has recorded, received "${commit}"`)
+    if (spawnSync('nft', ['--version']).error) throw new Error('the recording needs nft; install the package nftables')
     this.#project = project
     this.#cluster = project.cluster
     this.#output = recordedFile(commit, fileName)
@@ -89,6 +92,7 @@ export class ProjectRecorder {
     const { hosts, network } = this.#cluster
     const askAgent = `curl -fsS --noproxy '*' -H 'X-Consul-Token: ${network.managementToken}' http://127.0.0.1:8500`
     const services: Record<string, RecordedService> = JSON.parse(hosts.type(host, `${askAgent}/v1/agent/services`))
+    const copies = globSync(`${hosts.disk(host)}/data/{,volumes/*/}.rollcall-*`)
     const images = this.#askEngine<{ Id: string }[]>(host, '/images/json', { reference: imageNames })
     return {
       containers: this.#containersOn(host, { name: [recoveryService, 'rollcall-standby-'] }),
@@ -97,12 +101,13 @@ export class ProjectRecorder {
       volumeFiles: Object.fromEntries(
         this.#volumesOn(host).map(({ Name, Mountpoint }) => [Name, recordFiles(Mountpoint)]),
       ),
-      repositories: recordFiles(this.#cluster.pathOn(host, '/var/lib/rollcall-backups'), { skipped: packDirectory }),
+      volumeCopies: Object.fromEntries(copies.map((path) => [path, recordFiles(path)])),
+      repositories: recordFiles(repositoriesOn(hosts, host), { skipped: packDirectory }),
       permits: recordFiles(`${hosts.disk(host)}/run/rollcall-permits`),
       services: Object.values(services).filter(({ Service }) =>
         [recoveryService, privateNetworkService].includes(Service),
       ),
-      fences: hosts.type(host, 'nft list tables | grep rollcall_fence_ | xargs -rL1 nft list'),
+      fences: hosts.type(host, "set -o pipefail; nft list tables | sed '/rollcall_fence_/!d' | xargs -rL1 nft list"),
     }
   }
 

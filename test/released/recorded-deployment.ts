@@ -26,8 +26,8 @@ export interface RecordedDeployment extends RecordedProject {
 }
 
 /**
- * The content of installation.json, which exists from release 0.8.0. Of the standby's unpacked backups, only the copy of the project's
- * directory is recorded. The names of the volumes' copies depend on the path of Docker's data directory.
+ * The content of installation.json, which exists from release 0.8.0. Of the unpacked backups of that release, only the copy of the project's
+ * directory is recorded. Later releases have a mirror instead.
  */
 export interface RecordedInstallation extends RecordedProject {
   recovery: RecordedProcesses
@@ -36,6 +36,20 @@ export interface RecordedInstallation extends RecordedProject {
   /** The arguments of `notify`. */
   alerts: { url: string; heartbeat: string }
   installedFiles: Record<string, InstalledFiles>
+  /** Absent before release 0.9.0. */
+  history?: RecordedHistory
+  /** The name of the host that only votes. Absent before release 0.9.0. */
+  witness?: string
+}
+
+/** A history of backups that the release has thinned. The uploads have changed after the last backup. */
+export interface RecordedHistory {
+  /** The backups that the recorder has made, oldest first. `time` is as `backup now` prints it. */
+  backups: { time: string; uploads: readonly string[] }[]
+  /** The output of `backup ls PROJECT` after the thinning. */
+  list: string
+  /** The output of `backup password`. */
+  password: string
 }
 
 export interface InstalledFiles {
@@ -82,6 +96,11 @@ export interface RecordedRecoveryHost {
   images: ImageDetails[]
   /** The contents of each volume, by its name. */
   volumeFiles: Record<string, RecordedFile[]>
+  /**
+   * By their paths, the contents of the mirrors, the trees of hard links and the other copies in Docker's data directory. Their names
+   * contain a hash of a path that the recording has replaced. Absent before release 0.9.0.
+   */
+  volumeCopies?: Record<string, RecordedFile[]>
   /** The contents of /var/lib/rollcall-backups. */
   repositories: RecordedFile[]
   /** The contents of /run/rollcall-permits. */

@@ -16,6 +16,8 @@ export interface RecordedFile {
   base64?: string
   /** The size of a file whose content is not recorded. */
   omittedBytes?: number
+  /** Present if the file has several names. Only comparable with the other files of the host. */
+  inode?: number
   /** The target of a symbolic link. */
   link?: string
 }
@@ -27,6 +29,13 @@ interface Exclusions {
   withoutContent?: RegExp
 }
 
+interface Restoration {
+  /** Gives the new target of a symbolic link. Without this function, such links are left out, because they lead out of the directory. */
+  relocate?: (link: string) => string
+  /** The restored path of each recorded inode. Pass the same map for all directories between which files have hard links. */
+  inodes?: Map<number, string>
+}
+
 /** Leaves out sockets. Empty if the directory does not exist. */
 export function recordFiles(directory: string, { skipped, withoutContent }: Exclusions = {}): RecordedFile[] {
   const paths = fs.existsSync(directory) ? fs.readdirSync(directory, { recursive: true, encoding: 'utf8' }) : []
@@ -35,7 +44,8 @@ export function recordFiles(directory: string, { skipped, withoutContent }: Excl
     const stats = fs.lstatSync(join(directory, path))
     if (stats.isSocket()) return []
     const owner = stats.uid + stats.gid > 0 && { owner: `${stats.uid}:${stats.gid}` }
-    const entry = { path, mode: stats.mode & 0o7777, modifiedAt: stats.mtimeMs, ...owner }
+    const inode = stats.isFile() && stats.nlink > 1 && { inode: stats.ino }
+    const entry = { path, mode: stats.mode & 0o7777, modifiedAt: stats.mtimeMs, ...owner, ...inode }
     if (stats.isDirectory()) return entry
     if (stats.isSymbolicLink()) return { ...entry, link: fs.readlinkSync(join(directory, path)) }
     assert.ok(stats.isFile(), `expected a file, a directory or a link at ${join(directory, path)}`)
@@ -45,17 +55,14 @@ export function recordFiles(directory: string, { skipped, withoutContent }: Excl
   })
 }
 
-/**
- * The files belong to the current user. A file without recorded content is empty.
- * @param relocate gives the new target of a link. Without this function, links are left out, because they lead out of the directory
- */
+/** The files belong to the current user. A file without recorded content is empty. */
 export function restoreFiles(
   directory: string,
   files: readonly RecordedFile[],
-  relocate?: (link: string) => string,
+  { relocate, inodes = new Map() }: Restoration = {},
 ): void {
   fs.mkdirSync(directory, { recursive: true })
-  for (const { path, text, base64, omittedBytes, link, mode, modifiedAt } of files) {
+  for (const { path, text, base64, omittedBytes, inode, link, mode, modifiedAt } of files) {
     const target = join(directory, path)
     if (link !== undefined) {
       if (relocate) fs.symlinkSync(relocate(link), target)
@@ -63,7 +70,10 @@ export function restoreFiles(
     }
     const isFile = (text ?? base64 ?? omittedBytes) !== undefined
     fs.mkdirSync(isFile ? dirname(target) : target, { recursive: true })
-    if (isFile) fs.writeFileSync(target, text ?? Buffer.from(base64 ?? '', 'base64'))
+    const otherName = inode === undefined ? undefined : inodes.get(inode)
+    if (otherName !== undefined) fs.linkSync(otherName, target)
+    else if (isFile) fs.writeFileSync(target, text ?? Buffer.from(base64 ?? '', 'base64'))
+    if (inode !== undefined) inodes.set(inode, target)
     fs.chmodSync(target, mode)
     fs.utimesSync(target, modifiedAt / 1000, modifiedAt / 1000)
   }

@@ -21,6 +21,7 @@ import { streamOf } from './connections.ts'
 import type { EngineDouble } from './engine-double.ts'
 import { FailoverBench } from './failover-bench.ts'
 import { converseInProcess } from './helper-in-process.ts'
+import { restoreHostData } from './recorded-data.ts'
 
 type BenchRecording = RecordedProject & { recovery: RecordedProcesses & Partial<Pick<RecordedRecovery, 'bucket'>> }
 
@@ -133,15 +134,11 @@ export class RecordedBench extends FailoverBench {
     const root = this.rootOf(engine.name)
     const host = this.#recording.hosts[engine.name]!
     const recovery = this.#recording.recovery.hosts[engine.name]!
-    // The recovery process has the host's root directory at /host.
-    restoreFiles(`${root}/var/lib/rollcall-projects`, host.files, (link) => root + link.replace(/^\/host\b/, ''))
+    restoreHostData(this.contextOf(engine.name), host.files, recovery)
     restoreFiles(`${root}/var/lib/rollcall-backups`, recovery.repositories)
     restoreFiles(`${root}/run/rollcall-permits`, recovery.permits)
     engine.networks.splice(0, Infinity, recovery.privateNetwork, ...host.networks)
-    for (const volume of host.volumes) {
-      engine.createVolume(volume)
-      restoreFiles(root + engine.volumePath(volume.Name), recovery.volumeFiles[volume.Name]!)
-    }
+    for (const volume of host.volumes) engine.createVolume(volume)
     for (const { summary, inspection } of [...host.containers, ...recovery.containers]) {
       const { Name, Config, HostConfig, NetworkSettings } = structuredClone(inspection)
       if (Name === `/${recoveryService}`) continue

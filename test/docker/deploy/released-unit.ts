@@ -1,10 +1,10 @@
 /**
- * A site with `x-rollcall`, a scheduled job and alerts, on hosts that the npm package of a release has set up. The recorder and the
- * upgrade test share this project. `web` stores uploads in a volume, `db` is Redis, and the job `report` appends a line to ./reports/runs.
+ * A site with `x-rollcall`, a scheduled job and alerts, on hosts that the npm package of release 0.9.0 or later has set up. The recorder
+ * and the upgrade test share this project. `web` stores uploads in a write-once volume, `db` is Redis, and the job `report` appends a line to
+ * ./reports/runs.
  */
 import assert from 'node:assert/strict'
 import { dataUnit, type Ownership } from 'registry/ownership'
-import { recoveryImage, recoveryImageLabel } from '../../../compose/deploy/src/model/backups/recovery-plan.ts'
 import { recordedFile } from '../../released/releases.ts'
 import { AlertReceiver } from '../alert-receiver.ts'
 import { untilMirrored } from '../failover/mirror.ts'
@@ -12,7 +12,6 @@ import { ownershipOf, untilOwnership } from '../failover/worker.ts'
 import { siteName } from '../host-loss/entry-cluster.ts'
 import { type HostName, until } from '../hosts.ts'
 import type { LaptopCluster } from '../laptop-cluster.ts'
-import { buildReleasedBase, releasedBase } from '../released-images.ts'
 import { Project } from './project.ts'
 import { program } from './proxied-site.ts'
 
@@ -27,6 +26,7 @@ const server = `
 const server = http.createServer(({ url }, response) => {
   const [, action, name] = url.split('/')
   if (action === 'upload') fs.writeFileSync('/uploads/' + name, name)
+  if (action === 'delete') fs.rmSync('/uploads/' + name)
   response.end(action === 'uploads' ? JSON.stringify(fs.readdirSync('/uploads')) : '')
 }).listen(8000)
 process.on('SIGTERM', () => server.close(() => process.exit()))`
@@ -40,16 +40,12 @@ export class ReleasedUnit extends Project {
     this.alerts = new AlertReceiver(cluster.hosts)
   }
 
-  /** Runs the release's `init` and `notify`. */
-  async setUpHosts(commit: string): Promise<void> {
+  /** Runs the release's `init` and `notify`. @param init the command line */
+  async setUpHosts(commit: string, init: string = this.cluster.httpsInit): Promise<void> {
     const { cluster, alerts } = this
     await cluster.setUpWithAcme()
-    buildReleasedBase(cluster.hosts)
-    cluster.hosts.type('host1', `docker save -o ${cluster.folder}/released-base.tar ${releasedBase}`)
-    for (const host of ['host2', 'host3'] as const)
-      cluster.hosts.type(host, `docker load -q -i ${cluster.folder}/released-base.tar`)
     await cluster.install(recordedFile(commit, 'package.tgz'))
-    await cluster.operate(cluster.httpsInit)
+    await cluster.operate(init)
     await alerts.start()
     await cluster.type(`docker rollcall notify --heartbeat ${alerts.heartbeatUrl} ${alerts.url}`)
   }
@@ -79,7 +75,7 @@ export class ReleasedUnit extends Project {
       labels: { 'rollcall.schedule': schedule },
     }
     this.write('compose.yml', {
-      'x-rollcall': { failover: true, ...failover },
+      'x-rollcall': { failover: true, data: { uploads: 'write-once' }, ...failover },
       services: { db, web, report },
       volumes: { rows: {}, uploads: {} },
     })
@@ -89,8 +85,11 @@ export class ReleasedUnit extends Project {
   }
 
   upload(name: string): void {
-    const { code, output } = this.cluster.visit(`/upload/${name}`)
-    assert.equal(code, 0, output)
+    this.#visit(`/upload/${name}`)
+  }
+
+  deleteUpload(name: string): void {
+    this.#visit(`/delete/${name}`)
   }
 
   /** The names of the uploads, as a visitor sees them. */
@@ -106,17 +105,21 @@ export class ReleasedUnit extends Project {
     return untilOwnership(this.cluster, `${this.name}/${dataUnit}`, { isArmed: true })
   }
 
-  /** Makes a backup, and waits until the standby has the data on its disk: in a mirror, or up to release 0.8.0 as the unpacked backup. */
-  async backUp(): Promise<void> {
-    await this.cluster.type(`docker rollcall backup now ${this.name}`)
+  /** Makes a backup, and waits for a later round of the mirror. @returns the time of the backup, as `backup now` prints it */
+  async backUp(): Promise<string> {
+    const output = await this.cluster.type(`docker rollcall backup now ${this.name}`)
+    await this.untilMirrored()
+    return /\d{4}-\S+Z/.exec(output)?.[0] ?? assert.fail(output)
+  }
+
+  /** Waits until the standby is armed, and its mirror has all earlier writes. */
+  async untilMirrored(): Promise<void> {
     await this.untilArmed()
-    const standby = this.ownership().standby as HostName
-    const label = `docker inspect -f '{{index .Config.Labels "${recoveryImageLabel}"}}' ${recoveryImage}`
-    if (Number(this.cluster.hosts.type(standby, label)) >= 5) return untilMirrored(this, standby)
-    const script = `for repository in /var/lib/rollcall-backups/${this.name}.*; do
-      grep -rqF "$(ls -t $repository/snapshots | head -n 1)" /var/lib/rollcall-projects/.recovery/unpacked/*.json || exit 1
-    done
-    ! grep -qE '"snapshot": ?""' /var/lib/rollcall-projects/.recovery/unpacked/*.json`
-    await until(`${standby} has unpacked the newest backup`, () => this.cluster.hosts.try(standby, script).code === 0)
+    await untilMirrored(this, this.ownership().standby as HostName)
+  }
+
+  #visit(path: string): void {
+    const { code, output } = this.cluster.visit(path)
+    assert.equal(code, 0, output)
   }
 }
