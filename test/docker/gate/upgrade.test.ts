@@ -5,7 +5,7 @@ import { rollcallVersion } from 'registry/versions'
 import { assertMentions } from '../../mentions.ts'
 import { releases } from '../../released/releases.ts'
 import { ReleasedUnit } from '../deploy/released-unit.ts'
-import { untilMirrored } from '../failover/mirror.ts'
+import { mirrorOn } from '../failover/mirror.ts'
 import { type HostName, names, skipAfterFailure, until } from '../hosts.ts'
 import { LaptopCluster } from '../laptop-cluster.ts'
 
@@ -47,28 +47,41 @@ describe('an upgrade from the last release', () => {
     )
   }
 
-  /** Asserts that the upgrade causes no takeover, no restart of the site and no lost write. @param host '' for all hosts */
+  /** The inodes and the times of creation of the large file in a mirror, which change if the file is sent again. */
+  function tableInMirror(host: HostName): string {
+    const [, copy] = Object.entries(mirrorOn(site, host).copies).find(([path]) => path.includes('shop_rows'))!
+    return hosts.type(host, `stat -c '%i %w' ${copy.directory}/tree/{table,link}`)
+  }
+
+  /**
+   * Asserts that the upgrade causes no takeover, no restart of the site and no lost write, and that the rounds continue on the same mirror.
+   * @param host '' for all hosts
+   */
   async function upgrade(host: string): Promise<void> {
     const services = () => site.containers().filter(({ service, state }) => service !== 'report' && state === 'running')
     const servicesBefore = services()
-    const { takeovers } = site.ownership()
+    await site.untilMirrored()
+    const { takeovers, standby } = site.ownership()
+    const table = tableInMirror(standby as HostName)
     await assertLossless(() => cluster.operate(`docker rollcall host upgrade --yes ${host}`))
     assert.deepEqual(services(), servicesBefore)
     assert.deepEqual(site.ownership().takeovers, takeovers)
+    await site.untilMirrored()
+    assert.equal(tableInMirror(standby as HostName), table)
   }
 
   /** Waits until the standby could take over by itself. Asserts that a handover keeps the files and the host name. */
   async function handOver(): Promise<void> {
     const identity = () => inDatabase('cat /etc/hostname; sha256sum /data/table /data/link')
     const identityBefore = identity()
-    await site.untilArmed()
+    await site.untilMirrored()
     const { standby } = site.ownership()
     await assertLossless(() => cluster.operate('docker rollcall failover --yes shop'))
     assert.equal(owner(), standby)
     assert.equal(identity(), identityBefore)
   }
 
-  it('begins with a site whose standby has a file with two names that has changed in place', async () => {
+  it('begins with a site whose mirror has a file with two names that has changed in place', async () => {
     assert.equal(await cluster.type('docker rollcall version'), version)
     await site.deploy({ schedule: '* * * * *' })
     inDatabase('head -c 20M /dev/urandom >/data/table; ln /data/table /data/link')
@@ -94,15 +107,14 @@ describe('an upgrade from the last release', () => {
     assert.equal(owner(), releasedHost)
   })
 
-  it('upgrades all hosts, after which the standby has a mirror without a further command', async () => {
+  it("upgrades all hosts, which then run today's images", async () => {
     await upgrade('')
     assert.deepEqual(sourceHashes(), new Set([hosts.must(['scripts/source-hash.sh']).trim()]))
-    await untilMirrored(site, site.ownership().standby as HostName)
   })
 
   it('hands the site over through the mirror, and gets a mirror on the former owner', async () => {
     await handOver()
-    await untilMirrored(site, site.ownership().standby as HostName)
+    await site.untilMirrored()
   })
 
   it('keeps the schedule and the runs of the job, and has run no time twice', async () => {
