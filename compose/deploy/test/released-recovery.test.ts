@@ -72,8 +72,10 @@ for (const recording of recoveryRecordings) {
           .get(host)
           ?.worker.reports()
           .filter(({ kind }) => kind !== 'history')
-        // The releases did not report how far back a repository reaches.
-        assert.deepEqual(new Set(continued?.map(({ oldestAt, ...report }) => report)), new Set(reportsOf(host)))
+        // The releases before 0.9.0 did not report how far back a repository reaches.
+        const hasReach = reportsOf(host).some(({ oldestAt }) => oldestAt !== undefined)
+        const comparable = hasReach ? continued : continued?.map(({ oldestAt, ...report }) => report)
+        assert.deepEqual(new Set(comparable), new Set(reportsOf(host)))
         const reaching = continued?.filter(({ oldestAt }) => oldestAt !== undefined).map(({ target }) => target)
         assert.deepEqual(reaching, host === 'host2' ? ['host2'] : [])
       }

@@ -6,10 +6,14 @@ import { featuresOf, parseEnv } from '../../../../scripts/installer/lib/env-file
 import { lost } from '../../../../test/released/differences.ts'
 import type { RecordedInstallation } from '../../../../test/released/recorded-deployment.ts'
 import { recorded, releases } from '../../../../test/released/releases.ts'
+import { currentMembers } from '../../src/cli/access/members.ts'
 import { readSettings } from '../../src/cli/access/settings.ts'
 import { protect } from '../../src/cli/commands/protect.ts'
+import { isWitness } from '../../src/cli/installation/host-machine.ts'
 import { MirrorRecords } from '../../src/recovery/mirror/mirror-records.ts'
+import { excludedHosts } from '../../src/store/host-records.ts'
 import { readJob } from '../../src/store/job-records.ts'
+import { AgentDouble } from '../agent-double.ts'
 import { read, removeSites, Site } from '../file-site.ts'
 import { RecordedBench } from '../recorded-bench.ts'
 import { resticOnDirectories, useRealRestic } from './recorded-restic.ts'
@@ -17,7 +21,7 @@ import { resticOnDirectories, useRealRestic } from './recorded-restic.ts'
 for (const { commit } of releases) {
   const recording = recorded(commit, 'installation') as RecordedInstallation | undefined
   if (recording === undefined) continue
-  const { alerts, installedFiles, settings, uploads } = recording
+  const { alerts, history, installedFiles, keys, settings, uploads, witness } = recording
 
   describe(`the recorded settings of the hosts that the init of ${commit} has set up`, () => {
     afterEach(removeSites)
@@ -27,14 +31,30 @@ for (const { commit } of releases) {
       assert.deepEqual([...lost(JSON.parse(settings), readSettings({ DOCKER_CONFIG: local }), '')], [])
     })
 
-    it('describe a secured entry host with a private network', () => {
+    it('describe secured hosts with a private network, of which all but a witness are entry hosts', () => {
       for (const [host, files] of Object.entries(installedFiles)) {
         const { values } = parseEnv(Buffer.from(files.settings), '.env')
         assert.equal(values.NODE_NAME, host)
-        assert.equal(values.FLOATING_IP, '10.0.77.50')
+        assert.equal(values.FLOATING_IP || undefined, host === witness ? undefined : '10.0.77.50')
+        assert.equal(isWitness({ cluster: 'any', settings: values } as never), host === witness)
         assert.deepEqual(featuresOf(values.COMPOSE_FILE), { isSecure: true, usesHostNetwork: false, hasNetwork: true })
       }
     })
+
+    if (witness)
+      it('mark the witness, also after gossip has forgotten the host', async () => {
+        const agent = new AgentDouble()
+        for (const [key, text] of Object.entries(keys)) await agent.put(key, text)
+        const Check = { CheckID: 'serfHealth', Name: 'Serf Health Status' }
+        for (const Node of Object.keys(installedFiles))
+          await agent.json('/v1/catalog/register', 'PUT', JSON.stringify({ Node, Address: '192.0.2.1', Check }))
+        assert.deepEqual(await excludedHosts(agent.client), { abandoned: [], witnesses: [witness] })
+        const members = await currentMembers(agent.client, false)
+        assert.deepEqual(
+          members.flatMap(({ name, isWitness }) => (isWitness ? name : [])),
+          [witness],
+        )
+      })
 
     it('have the URLs of the alerts and of the heartbeat', () => {
       for (const { notifySettings } of Object.values(installedFiles)) {
@@ -56,9 +76,9 @@ for (const { commit } of releases) {
     })
     afterEach(() => bench.close())
 
-    it('keeps its standby armed, and adds only the mirror to its key', async () => {
+    it('keeps its standby armed, and changes only the mirror in its key', async () => {
       await bench.load(dataUnit)
-      const before = JSON.parse(recording.keys['rollcall/deploy/failover/shop/_data']!)
+      const { mirror: _, ...before } = JSON.parse(keys['rollcall/deploy/failover/shop/_data']!)
       for (let seconds = 0; seconds < 30; seconds++) {
         await bench.pass(1)
         const { serial, changedAt, mirror, ...rest } = await bench.ownership(dataUnit)
@@ -69,7 +89,8 @@ for (const { commit } of releases) {
       assert.deepEqual(bench.problems, [])
     })
 
-    for (const source of ['backup', 'mirror'])
+    // `released-mirror.test.ts` has the takeovers of a unit that was recorded with a mirror.
+    for (const source of history ? [] : ['backup', 'mirror'])
       it(`fails over with the data of the ${source}`, async () => {
         if (source === 'backup') bench.mirrorLinks.byteLimit = 0
         await bench.load(dataUnit)
