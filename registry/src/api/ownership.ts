@@ -3,6 +3,7 @@
  * check-and-set, and agents only read it. Field names are stored; never rename them. Pure.
  */
 import { parseJsonText } from '../formats/json-text.ts'
+import { sizeText } from '../lib/size-text.ts'
 import type { Index, Millis } from '../model.ts'
 import { ageText } from './backup-reports.ts'
 
@@ -35,7 +36,7 @@ export interface Ownership {
   isReturn: boolean
   /** Why the standby is not armed or has not taken over, or why the service has not started. A sentence without a full stop. */
   reason: string
-  /** When the key was written, by the wall clock. */
+  /** When the key was written, by the wall clock. A write that changes only `mirror` keeps this time. */
   changedAt: Millis
   /** Newest first. */
   takeovers: Takeover[]
@@ -94,6 +95,10 @@ export interface MirrorBacklog {
   duration?: Millis | undefined
 }
 
+/** Such as `2.3 GB left, about 15 minutes`. */
+export const backlogText = ({ bytes, duration }: MirrorBacklog): string =>
+  `${sizeText(bytes)} left${duration === undefined ? '' : `, about ${ageText(Math.max(1000, duration))}`}`
+
 export interface MirrorProblem {
   /**
    * - `failing`: the rounds fail, and the mirror grows older.
@@ -111,6 +116,10 @@ export interface MirrorProblem {
 export const currentMirror = ({ mirror, epoch, standby }: Ownership): MirrorState | undefined =>
   mirror?.epoch === epoch && mirror.standby === standby ? mirror : undefined
 
+/** The data that waits for the present standby. */
+export const currentBacklog = (ownership: Ownership | undefined): MirrorBacklog | undefined =>
+  ownership && !ownership.isSuspended ? currentMirror(ownership)?.backlog : undefined
+
 /** Whether the owner keeps the mirror's `loss` current. With few hosts, a command can take over in place of the disarmed standby. */
 export const publishesLoss = ({ isArmed, reason }: Ownership): boolean => isArmed || reason === fewHostsReason
 
@@ -126,6 +135,16 @@ export interface Takeover {
   loss: Millis
   /** How long the new owner took to restore the data and to start the containers. Release 0.7.0 does not measure this time. */
   startDuration?: Millis | undefined
+  /** Only the former owner sets this field. It removes the field when the user has deleted the old data. */
+  lostWrites?: LostWrites | undefined
+}
+
+/** After a handover, the former owner has found that its old data differs from the data that it has handed over. */
+export interface LostWrites {
+  /** Names the place of the old data, and the files. A clause in lower case. */
+  text: string
+  /** By the former owner's wall clock. */
+  since: Millis
 }
 
 export const takeoversMax = 10
@@ -193,6 +212,20 @@ function isMirrorState(value: unknown): boolean {
   )
 }
 
+const isBacklog = ({ bytes, duration = 0 }: Partial<MirrorBacklog>): boolean =>
+  hasFields({ bytes, duration }, { bytes: 'number', duration: 'number' })
+
+const isTakeover = ({ lostWrites, ...rest }: Partial<Takeover>): boolean =>
+  hasFields({ startDuration: 0, ...rest }, takeoverTypes) &&
+  (lostWrites === undefined || hasFields({ ...lostWrites }, { text: 'string', since: 'number' }))
+
+/** The backlog is only an estimate, so a damaged value must not cost the unit its key. */
+function withoutDamagedBacklog(ownership: Ownership): Ownership {
+  const { mirror } = ownership
+  if (mirror?.backlog === undefined || isBacklog({ ...mirror.backlog })) return ownership
+  return { ...ownership, mirror: { ...mirror, backlog: undefined } }
+}
+
 /** Undefined if the value is damaged or has a newer format. */
 export function parseOwnership(text: string): Ownership | undefined {
   try {
@@ -201,8 +234,8 @@ export function parseOwnership(text: string): Ownership | undefined {
       hasFields(value, fieldTypes) &&
       hasUnitFields(value) &&
       (value.mirror === undefined || isMirrorState(value.mirror)) &&
-      value.takeovers.every((each) => hasFields({ startDuration: 0, ...each }, takeoverTypes))
-    return format === ownershipFormat && isValid ? (value as unknown as Ownership) : undefined
+      value.takeovers.every(isTakeover)
+    return format === ownershipFormat && isValid ? withoutDamagedBacklog(value as unknown as Ownership) : undefined
   } catch {
     return undefined
   }
@@ -224,9 +257,8 @@ export const withSwappedHosts = (ownership: Ownership): Ownership => ({
 export const lossDurationText = (loss: Millis): string => ageText(loss + (loss < 120_000 ? 999 : 59_999))
 
 /** A sentence without a full stop. */
-export const lossText = ({ backupAt, loss }: Pick<Takeover, 'backupAt' | 'loss'>): string =>
-  backupAt === 0
-    ? 'The service has no data'
-    : loss === 0
-      ? 'No data was lost'
-      : `The writes of up to ${lossDurationText(loss)} were lost`
+export function lossText({ backupAt, loss, lostWrites }: Pick<Takeover, 'backupAt' | 'loss' | 'lostWrites'>): string {
+  if (backupAt === 0) return 'The service has no data'
+  if (lostWrites) return 'Some writes were lost'
+  return loss === 0 ? 'No data was lost' : `The writes of up to ${lossDurationText(loss)} were lost`
+}

@@ -22,6 +22,7 @@ export interface ControlRequests {
   reload(): Promise<void>
   handOver(): Promise<void>
   handOverUnit(name: string): Promise<void>
+  handoverProgress(name: string): Promise<string>
   /** For the plugin of release 0.7.0. */
   backUp(name: string): Promise<BackupOutcome>
 }

@@ -1,5 +1,6 @@
 /** Takes data out of use without deleting it, under the same names as a move. */
 
+import fs from 'node:fs'
 import { posix } from 'node:path'
 import { setAside } from '../helper/moves/renames.ts'
 import { placeOf } from '../helper/moves/survey.ts'
@@ -154,10 +155,14 @@ async function retire(
   const records = new MirrorRecords(files, project)
   for (const item of unshared) {
     const step = await prepareSettingAside(context, item, changeId(project, context.now()))
-    step?.setAside()
-    if (step) removals.push(step.removal)
-    const { handover } = records
-    if (step && handover && old.every(({ Id }) => handover.containerIds.includes(Id)))
+    if (step === undefined) continue
+    const { handover, oldData } = records
+    const isHandedOver = handover !== undefined && old.every(({ Id }) => handover.containerIds.includes(Id))
+    const unproven = oldData.unproven.filter((path) => fs.existsSync(root + path))
+    if (isHandedOver) records.saveOldData({ ...oldData, unproven: [...unproven, step.oldCopy] })
+    step.setAside()
+    removals.push(step.removal)
+    if (isHandedOver)
       records.saveHandover({ ...handover, oldCopies: { ...handover.oldCopies, [item.place.path]: step.oldCopy } })
   }
   const plan = files.plan(project)

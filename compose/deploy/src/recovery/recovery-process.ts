@@ -42,6 +42,7 @@ export class RecoveryProcess {
       reload: () => reported(this.#inTurn(() => this.failovers.reload().then(() => this.#reloadBackups()))),
       handOver: () => this.failovers.handOver(),
       handOverUnit: (name) => this.failovers.handOverUnit(name),
+      handoverProgress: async (name) => this.failovers.handoverProgress(name) || this.#callWorker('transferProgress'),
       backUp: async (name) => (await reported(call('backUpNow', [name], false)))[name] as BackupOutcome,
       backUpNow: (names, isForStandby) => reported(call('backUpNow', names, isForStandby)),
       backUpBeforeUpdate: (project) => call('backUpBeforeUpdate', project),

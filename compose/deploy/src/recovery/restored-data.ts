@@ -67,7 +67,7 @@ export class RestoredData {
         item,
         this.#outerOf(item)?.staging ?? (await this.#createStaging(project, item, Number(rootOwner.split('.')[1]))),
       )
-    await this.#requireSpace(snapshot, items)
+    await requireSpace(this.#context, items, ({ name }) => snapshot.sizes[name] ?? 0)
     for (const [item, staging] of stagings) {
       const { name, place, title, subpath = '' } = item
       const target = `${root}${staging}/download`
@@ -182,21 +182,26 @@ export class RestoredData {
   #outerOf({ place }: DataItem): MovedItem | undefined {
     return [...this.#downloads].find(([path]) => path !== place.path && isWithin(place.path, path))?.[1].moved
   }
+}
 
-  async #requireSpace({ sizes }: Snapshot, items: readonly DataItem[]): Promise<void> {
-    const { root, host, files, usableSpace } = this.#context
-    for (const group of Map.groupBy(items, ({ place }) => place.device).values()) {
-      const { existing, mountPoint } = (group[0] as DataItem).place
-      const needed = group.reduce((sum, { name }) => sum + (sizes[name] ?? 0), 0)
-      // The copies that speed up backups give way.
-      if (needed > usableSpace(root + existing) && files.projects().length > 0)
-        await askProcess(this.#context, 'dropCopies').catch(() => {})
-      const usable = usableSpace(root + existing)
-      if (needed > usable)
-        throw new NoRoomForRestore(
-          `the backup needs ${sizeText(needed)} in ${mountPoint} on ${host}, which can spare only ${sizeText(usable)}. Free some space, or choose another host with --host`,
-        )
-    }
+/** @param sizeOf the size of an item in its backup @throws NoRoomForRestore */
+export async function requireSpace(
+  context: RecoveryContext,
+  items: readonly DataItem[],
+  sizeOf: (item: DataItem) => number,
+): Promise<void> {
+  const { root, host, files, usableSpace } = context
+  for (const group of Map.groupBy(items, ({ place }) => place.device).values()) {
+    const { existing, mountPoint } = (group[0] as DataItem).place
+    const needed = group.reduce((sum, item) => sum + sizeOf(item), 0)
+    // The copies that speed up backups give way.
+    if (needed > usableSpace(root + existing) && files.projects().length > 0)
+      await askProcess(context, 'dropCopies').catch(() => {})
+    const usable = usableSpace(root + existing)
+    if (needed > usable)
+      throw new NoRoomForRestore(
+        `the backup needs ${sizeText(needed)} in ${mountPoint} on ${host}, which can spare only ${sizeText(usable)}. Free some space, or choose another host with --host`,
+      )
   }
 }
 

@@ -100,10 +100,15 @@ export async function serveRecovery(
   const withProgress = async (request: CallRequest): Promise<Reply> => {
     const reply = dispatch(operations, request)
     // Downloads run in this process, and uploads in the recovery process.
-    const report = async (): Promise<string> =>
-      String(request[0]).startsWith('download')
-        ? transferProgress()
-        : askProcess(context, 'transferProgress').catch(() => '')
+    const report = async (): Promise<string> => {
+      const [name, unit] = request
+      if (String(name).startsWith('download')) return transferProgress()
+      const progress =
+        name === 'handOver'
+          ? askProcess(context, 'handoverProgress', unitNameOf(unit as FailoverPlan))
+          : askProcess(context, 'transferProgress')
+      return progress.catch(() => '')
+    }
     for (;;) {
       const message = (await Promise.race([reply, pause(progressInterval)])) ?? (await Promise.race([reply, report()]))
       if (typeof message !== 'string') return message

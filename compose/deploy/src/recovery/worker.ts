@@ -24,7 +24,7 @@ import { IncomingHistories } from './histories/incoming-histories.ts'
 import { type HostSurvey, type SurveyRequest, surveyHost, unmountedShares } from './host-survey.ts'
 import { ScheduledJobs } from './jobs/scheduled-jobs.ts'
 import { sharingClient, type WithAgent } from './local-agent.ts'
-import { MirrorRecords } from './mirror/mirror-records.ts'
+import { type LostWritesRecord, MirrorRecords } from './mirror/mirror-records.ts'
 import { MirrorSender, noteSources, type RoundOutcome, type RoundRequest } from './mirror/mirror-sender.ts'
 import { type MirrorSource, StandbyData, type StandbyState, type TakeoverRequest } from './mirror/standby-data.ts'
 import { type PlanWithData, unitPartsOf } from './mirror/unit-parts.ts'
@@ -169,7 +169,23 @@ export class RecoveryWorker {
 
   /** Lets the data of these containers become the next mirror, if the handover succeeds. @param index of the ownership */
   noteHandover(project: string, containerIds: string[], index: number): void {
-    new MirrorRecords(this.#context.files, project).saveHandover({ containerIds, index, oldCopies: {} })
+    this.#standby.proofOf(project).noteHandover(containerIds, index)
+  }
+
+  /** Saves what the last round of a handover has given the standby. No round may begin until this call ends. */
+  describeHandover(project: string, round: string): Promise<void> {
+    return this.#standby.proofOf(project).describe(this.#senders.get(project)?.confirmedData(round))
+  }
+
+  /** Compares the old data of a handover in the background. @param handoverIndex as in `MirrorSource` @returns the findings so far */
+  checkOldData(project: string, handoverIndex: number): LostWritesRecord[] {
+    const proof = this.#standby.proofOf(project)
+    proof.follow(handoverIndex)
+    return proof.lostWrites
+  }
+
+  requireRoomForBackup(plan: PlanWithData): Promise<void> {
+    return this.#standby.requireRoomForBackup(plan)
   }
 
   standBy(plan: PlanWithData, source: MirrorSource | null): Promise<StandbyState> {

@@ -66,6 +66,8 @@ export async function untilProtected(user: FailoverUser): Promise<void> {
   for (let seconds = 0; ; seconds += 5) {
     await work(user, 5)
     const overview = await user.driver.status()
+    const { takeovers } = await user.driver.ownership()
+    assert.equal(takeovers.find(({ lostWrites }) => lostWrites)?.lostWrites?.text, undefined)
     // `status` rightly promises nothing for a stopped service that another service needs.
     const stopped = user.containers.flatMap(({ service, isRunning }) => (isRunning ? [] : `shop-${service}`))
     for (const loss of overview.HostLosses)

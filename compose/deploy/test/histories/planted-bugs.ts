@@ -55,16 +55,11 @@ export const plantedBugs: Record<string, PlantedBug> = {
     replace: 'moment?.at',
     foundBy: 'failover',
   },
-  'mirror: the old data of a takeover with a loss is reused': {
-    file: 'recovery/failover/unit-standby.ts',
-    find: ' && latest.loss === 0',
-    replace: '',
-    foundBy: 'failover',
-  },
   'mirror: a handover skips its last round': {
     file: 'recovery/failover/handover.ts',
-    find: 'await unit.whileStopped(async () => {\n    const lastRound = hasMirror ? await sendRound?.() : undefined',
-    replace: 'const lastRound = hasMirror ? await sendRound?.() : undefined\n  await unit.whileStopped(async () => {',
+    find: "this.#enter('stopped')",
+    replace:
+      "this.#enter('stopped')\n    const early = hasMirror && (await sendRound?.())\n    if (early) sendRound = async () => early",
     foundBy: 'failover',
   },
   'mirror: a round has no journal': {

@@ -7,9 +7,9 @@ import { type BackupJob, repositoryNameOf } from '../../model/backups/recovery-p
 import { newestFirst, type Snapshot, snapshotOf } from '../../model/backups/snapshots.ts'
 import { entriesOf } from '../cleanup/repository-removal.ts'
 import type { RecoveryContext } from '../context.ts'
-import { type PlanWithData, type UnitPart, unitPartsOf } from '../mirror/unit-parts.ts'
+import { futureVolumes, type PlanWithData, type UnitPart, unitPartsOf } from '../mirror/unit-parts.ts'
 import { localRepository } from '../repositories.ts'
-import { RestoredData } from '../restored-data.ts'
+import { RestoredData, requireSpace } from '../restored-data.ts'
 import { ReadLocks } from '../upkeep/read-locks.ts'
 
 /** The snapshots that were frozen together. */
@@ -57,6 +57,16 @@ export class StandbyBackups {
       return Math.max(0, ...entriesOf(directory).map(arrivalOf))
     })
     return Math.min(...times)
+  }
+
+  /** Tests the room for the backup that `restore` would use. @throws NoRoomForRestore */
+  async requireRoom(plan: PlanWithData): Promise<void> {
+    const context = this.#context
+    const { jobs } = plan.data
+    const snapshots = (await this.#newestMoment(jobs)) ?? []
+    const { outer } = await unitPartsOf(context, plan, await futureVolumes(context, plan))
+    const sizes = new Map(outer.map(({ job, item }) => [item, snapshots[jobs.indexOf(job)]?.sizes[item.name] ?? 0]))
+    await requireSpace(context, [...sizes.keys()], (item) => sizes.get(item) ?? 0)
   }
 
   /** The IDs of the directories in the backup that `restore` would use. */

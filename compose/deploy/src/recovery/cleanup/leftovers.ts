@@ -16,6 +16,7 @@ import { union } from '../../model/lists.ts'
 import { projectOfOldCopy } from '../../model/moves/move-paths.ts'
 import { isSharedPath } from '../../model/shared-data.ts'
 import type { RecoveryContext } from '../context.ts'
+import { MirrorRecords } from '../mirror/mirror-records.ts'
 import { diskUsage, removePaths } from '../programs.ts'
 import { placeIdentityOf } from './place-identity.ts'
 import { entriesOf, removeRepository, surveyRepository } from './repository-removal.ts'
@@ -25,7 +26,7 @@ export interface Leftover {
   /** The name of a volume, or a path on the host. */
   name: string
   size: number
-  /** The result of `placeIdentityOf`. Undefined on a host of release 0.8.0. */
+  /** The result of `placeIdentityOf`, or '' if the data may have writes that its handover lacked. Undefined on a host of release 0.8.0. */
   id?: string | undefined
 }
 
@@ -51,8 +52,11 @@ export function leftoverOperations(context: RecoveryContext) {
       ),
     async listLeftovers(search: LeftoverSearch): Promise<Leftover[]> {
       const leftovers: Leftover[] = []
-      for (const { kind, name, path } of await locate(context, search))
-        leftovers.push({ kind, name, size: await diskUsage(root + path, []), id: placeIdentityOf(root, path) })
+      const { unproven } = new MirrorRecords(files, search.project).oldData
+      for (const { kind, name, path } of await locate(context, search)) {
+        const id = unproven.includes(path) ? '' : placeIdentityOf(root, path)
+        leftovers.push({ kind, name, size: await diskUsage(root + path, []), id })
+      }
       return leftovers
     },
     identifyPlaces: (paths: readonly string[]): string[] => paths.map((path) => placeIdentityOf(root, path)),

@@ -26,7 +26,9 @@ import type { WithAgent } from '../local-agent.ts'
 import { timeLimit } from '../local-agent.ts'
 import type { CallWorker } from '../worker-process.ts'
 import { BackgroundSteps } from './background-steps.ts'
-import { type HeartbeatLink, type PeerState, signed, verified } from './heartbeats.ts'
+import { handoverIndexOf, withLostWrites } from './former-owner.ts'
+import { HandoverChecks } from './handover-checks.ts'
+import { type CheckRequest, type HeartbeatLink, type PeerState, signed, verified } from './heartbeats.ts'
 import { missingPlaceholders, startPlaceholder } from './placeholder.ts'
 import { RoleFile, type UnitState } from './role-file.ts'
 import type { RunningHosts } from './running-hosts.ts'
@@ -52,6 +54,8 @@ export interface UnitServices {
   roundCosts: Map<string, Millis>
 }
 
+type KeyWrite = NonNullable<Decision['write']> & { changedAt?: Millis }
+
 /** How often each step runs at most. */
 const intervals = { inspect: 1000, read: 400, write: 400, save: 1000, firstRound: 1000, retry: 5000, backup: 60_000 }
 /** A standby that is stuck for this long could not start the unit. */
@@ -65,6 +69,8 @@ export class FailoverUnit {
   /** Only the unit with the data of `x-rollcall` has a mirror. */
   readonly rounds: UnitRounds | undefined
   peerState: PeerState = { unpackedCounter: 0, isShuttingDown: false }
+  /** Set by a handover. Each heartbeat then asks the standby to repeat its checks. */
+  checkRequest: CheckRequest | undefined
   readonly #context: FailoverContext
   readonly #services: UnitServices
   readonly #name: string
@@ -76,6 +82,7 @@ export class FailoverUnit {
   readonly #fence: UnitFence
   readonly #checks: StandbyChecks
   readonly #shares: ShareChecks
+  readonly #handoverChecks: HandoverChecks
   readonly #takeover: Takeover
   readonly #tickListeners = new Set<() => void>()
   /** Undefined for a unit without data. */
@@ -111,6 +118,13 @@ export class FailoverUnit {
     this.rounds = unit && data && new UnitRounds(context, { ...services, steps: this.#steps }, { ...plan, data })
     this.#checks = new StandbyChecks(context, plan, services.callWorker)
     this.#shares = new ShareChecks(context, plan, services.callWorker)
+    this.#handoverChecks = new HandoverChecks(context, {
+      plan,
+      steps: this.#steps,
+      checks: this.#checks,
+      shares: this.#shares,
+      callWorker: services.callWorker,
+    })
     this.#takeover = new Takeover(context, {
       ...services,
       plan,
@@ -196,9 +210,15 @@ export class FailoverUnit {
     const { sender, heartbeat } = message
     const reply = this.machine.answer(heartbeat, now, this.#facts())
     if (reply.isPromise) delete this.#state.writesEnd
+    this.#handoverChecks.request = reply.isPromise ? message.check : undefined
     this.#noteRole()
     const copies = this.#standby?.peerState(this.machine.saved.epoch, this.#state.swaps)
-    const state = { unpackedCounter: 0, ...copies, isShuttingDown: this.#services.isShuttingDown() }
+    const state = {
+      unpackedCounter: 0,
+      ...copies,
+      check: this.#handoverChecks.result,
+      isShuttingDown: this.#services.isShuttingDown(),
+    }
     const send = (): void =>
       this.#services.link.send(peer.address, signed(secret, { sender, host, state, reply, epoch: heartbeat.epoch }))
     if (this.#file.isRoleSaved) send()
@@ -216,7 +236,8 @@ export class FailoverUnit {
     const { machine, plan } = this
     const now = this.#context.clock()
     const decision = machine.decide(now, this.#facts())
-    const { write = this.#ownWrite(), wantsRead, action, keepsPlaceholder } = decision
+    const { wantsRead, action, keepsPlaceholder } = decision
+    const write: KeyWrite | undefined = decision.write ?? this.#ownWrite()
     const isClaiming = !machine.isOwner && write?.ownership.owner === this.#context.host
     this.#noteRole()
     const { isSaved, isRoleSaved } = this.#file
@@ -235,10 +256,16 @@ export class FailoverUnit {
     this.#backUpIfDue(now)
     if (wantsRead) this.#steps.attempt('read the owner', intervals.read, () => this.read())
     this.#watchHosts()
+    this.#watchOldData()
+    if (this.#mirrored) this.#handoverChecks.follow(this.#mirrored.stopped)
     // Save the standby's name before arming it. Otherwise a restarted owner could renew its lease with the previous standby.
     if (write && (write.ownership.isStarting ? isSaved : isRoleSaved || !write.ownership.isArmed))
       this.#steps.attempt('change the owner', intervals.write, () =>
-        this.write(isClaiming ? this.#takeover.withLossLimit(write.ownership) : write.ownership, write.index),
+        this.write(
+          isClaiming ? this.#takeover.withLossLimit(write.ownership) : write.ownership,
+          write.index,
+          write.changedAt,
+        ),
       )
     const isOpen = !plan.isExclusive || this.#fence.isOpenAt(now)
     const retry = (purpose: string): Millis => (this.#steps.failures.has(purpose) ? intervals.retry : 0)
@@ -281,12 +308,12 @@ export class FailoverUnit {
   }
 
   /** Changes the key, unless another write was faster. */
-  async write(ownership: Ownership, index: Index): Promise<void> {
-    const { now, log } = this.#context
+  async write(ownership: Ownership, index: Index, changedAt = this.#context.now()): Promise<void> {
+    const { log } = this.#context
     const { project, service } = this.plan
     const before = this.machine.current
     const isWritten = await this.#services.withAgent(({ kv }) =>
-      kv.put(ownershipKey(project, service), ownershipText(ownership, now()), { cas: index, ...timeLimit() }),
+      kv.put(ownershipKey(project, service), ownershipText(ownership, changedAt), { cas: index, ...timeLimit() }),
     )
     const { owner, standby, isArmed, reason } = ownership
     if (isWritten && owner !== before?.owner) log('warn', `${this.#name} passes from ${standby} to ${owner}`)
@@ -325,6 +352,13 @@ export class FailoverUnit {
     const counter = await this.#services.callWorker('backUpUnit', this.plan.data?.jobs.map(repositoryNameOf) ?? [])
     this.#backupDueAt = Infinity
     return counter
+  }
+
+  /** Saves what the last round of a handover has given the standby, for the comparison with the old data. Never fails. */
+  describeHandover(round: string): Promise<void> {
+    return this.#services
+      .callWorker('describeHandover', this.plan.project, round)
+      .catch((error) => this.#steps.noteFailure('describe the data', error))
   }
 
   /** Stops the containers, and writes the ownership that `prepare` returns. Unless that write takes effect, the containers start again. */
@@ -377,8 +411,22 @@ export class FailoverUnit {
       this.#steps.attempt('list the hosts', intervals.retry, () => withAgent((client) => hosts.read(client)))
   }
 
+  /** A former owner compares its old data in any role, and publishes the writes that its handover has lost. */
+  #watchOldData(): void {
+    const { host } = this.#context
+    const { machine } = this
+    const isSteady = (): boolean => machine.isInForce && !machine.current?.isStarting && !machine.current?.isHandingOver
+    const latest = machine.current?.takeovers.find(({ from }) => from === host)
+    if (!this.rounds || latest === undefined || !isSteady()) return
+    this.#steps.attempt('check the old data', intervals.retry, async () => {
+      const findings = await this.#services.callWorker('checkOldData', this.plan.project, handoverIndexOf(host, latest))
+      const changed = machine.current && withLostWrites(machine.current, host, findings)
+      if (changed && isSteady()) await this.write(changed, machine.index)
+    })
+  }
+
   /** Publishes which containers are stopped, and the state of the mirror. Any write also settles a handover whose own write is in doubt. */
-  #ownWrite(): Decision['write'] {
+  #ownWrite(): KeyWrite | undefined {
     const { current, index } = this.machine
     const { stopped, handoverIndex } = this.#state
     if (!current || !this.plan.unit || !this.isInCharge || this.#isHandingOver) return undefined
@@ -391,9 +439,11 @@ export class FailoverUnit {
     // The age of a mirror that no takeover would use is not worth a write.
     const textOfMirror = (state: MirrorState | undefined): string =>
       JSON.stringify({ ...state, loss: publishesLoss(current) ? state?.loss : 0 })
-    return isDue || textOfMirror(mirror) !== textOfMirror(current.mirror)
-      ? { ownership: { ...current, stopped, isHandingOver, mirror }, index }
-      : undefined
+    const ownership = { ...current, stopped, isHandingOver, mirror }
+    if (isDue) return { ownership, index }
+    if (textOfMirror(mirror) === textOfMirror(current.mirror)) return undefined
+    // The agents count their delays from `changedAt`, and a long round changes the state of the mirror again and again.
+    return { ownership, index, changedAt: current.changedAt }
   }
 
   /** Starts and stops the rounds, as the owner and as the standby. */
@@ -495,12 +545,15 @@ export class FailoverUnit {
     const peer = this.#peer
     const { host } = this.#context
     // A new owner cannot start until a reply confirms that the former owner is fenced.
-    const isHurried = this.machine.isStopping || !this.machine.saved.isActive
+    const isHurried = this.machine.isStopping || !this.machine.saved.isActive || this.checkRequest !== undefined
     const interval = isHurried ? timing.heartbeat / 4 : timing.heartbeat
     const heartbeat = now - this.#heartbeatAt >= interval && this.machine.heartbeat(now, this.#facts())
     if (!peer || !heartbeat) return
     this.#heartbeatAt = now
-    this.#services.link.send(peer.address, signed(this.plan.secret, { sender: this.#sender, host, heartbeat }))
+    this.#services.link.send(
+      peer.address,
+      signed(this.plan.secret, { sender: this.#sender, host, heartbeat, check: this.checkRequest }),
+    )
   }
 
   /** Without a container of this host, the addresses may belong to a container that the plugin has moved here. */

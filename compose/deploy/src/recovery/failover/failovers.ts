@@ -10,7 +10,7 @@ import type { BackupChange } from '../../model/backups/recovery-plan.ts'
 import { messageOf } from '../../model/errors.ts'
 import type { FailoverContext } from '../context.ts'
 import { FailoverUnit, type UnitServices } from './failover-unit.ts'
-import { handOver } from './handover.ts'
+import { Handover } from './handover.ts'
 import type { HeartbeatLink } from './heartbeats.ts'
 import { RunningHosts } from './running-hosts.ts'
 
@@ -27,6 +27,8 @@ export class Failovers {
   readonly #services: SharedServices
   readonly #units = new Map<string, FailoverUnit>()
   readonly #roundCosts = new Map<string, Millis>()
+  /** The handovers that are under way, by the name of the unit. */
+  readonly #handovers = new Map<string, Handover>()
   readonly #hosts: RunningHosts
   #link: HeartbeatLink | undefined
   #watch: AbortController | undefined
@@ -122,7 +124,17 @@ export class Failovers {
   async handOverUnit(name: string, deadline: Millis = Infinity): Promise<void> {
     const unit = this.#units.get(name)
     if (unit === undefined) throw new Error(`${this.#context.host} has no plan. Run "docker rollcall protect"`)
-    await handOver(unit, this.#context.clock, deadline)
+    await unit.read()
+    const handover = new Handover(unit, this.#context.clock, deadline)
+    // A second handover fails, and must not hide the first.
+    if (this.#handovers.has(name)) return handover.run()
+    this.#handovers.set(name, handover)
+    await handover.run().finally(() => this.#handovers.delete(name))
+  }
+
+  /** What the handover of the unit is waiting for; '' if that needs no explanation. */
+  handoverProgress(name: string): string {
+    return this.#handovers.get(name)?.progress ?? ''
   }
 
   /** Before a shutdown, passes units to their standbys. Resolves when the standbys have started them. Any other unit waits for this host. */

@@ -1,88 +1,179 @@
 /**
  * The owner's side of a planned takeover. Most data reaches the standby before anything stops, and the rest follows in a last round.
- * Without a working mirror, backups take the place of the rounds.
+ * Without a working mirror, backups take the place of the rounds. Only the deadline limits the time for the data.
  */
+import { randomBytes } from 'node:crypto'
 import type { Millis } from 'registry/model'
-import { type Ownership, withSwappedHosts } from 'registry/ownership'
+import { backlogText, type Ownership, withSwappedHosts } from 'registry/ownership'
 import type { FailoverUnit } from './failover-unit.ts'
+import type { CheckRequest } from './heartbeats.ts'
 import type { SendRound } from './unit-rounds.ts'
+
+type Phase = 'preparing' | 'awaiting comparison' | 'sending rounds' | 'backing up' | 'checking' | 'stopped'
 
 /** After `up` or a takeover, the standby needs a moment. */
 const readinessTimeout: Millis = 20_000
+/** A standby that needs longer for its checks could not start the unit. */
+const checkTimeout: Millis = 120_000
 /** After a longer round, another round sends what has changed meanwhile. */
 const shortRound: Millis = 5000
 const roundsMax = 3
 
-/**
- * Resolves when the standby is the owner. After a failure, the unit starts its containers again.
- * @param deadline nothing is stopped after this time
- */
-export function handOver(unit: FailoverUnit, clock: () => Millis, deadline: Millis): Promise<void> {
-  const run = (sendRound?: SendRound): Promise<void> => copyAndSwap(unit, clock, deadline, sendRound)
-  return unit.rounds ? unit.rounds.whileHeld(run) : run()
-}
+export class Handover {
+  readonly #unit: FailoverUnit
+  readonly #clock: () => Millis
+  readonly #deadline: Millis
+  readonly #epoch: number | undefined
+  readonly #standby: string
+  #phase: Phase = 'preparing'
 
-async function copyAndSwap(
-  unit: FailoverUnit,
-  clock: () => Millis,
-  deadline: Millis,
-  sendRound: SendRound | undefined,
-): Promise<void> {
-  const { machine, plan } = unit
-  const { epoch, standby } = machine.current ?? {}
-  const confirmed = (): Ownership => {
-    const { current } = machine
-    if (!current || !standby || !unit.isInCharge || current.epoch !== epoch || current.standby !== standby)
+  /** Call after a read of the key. @param deadline nothing is stopped after this time */
+  constructor(unit: FailoverUnit, clock: () => Millis, deadline: Millis) {
+    this.#unit = unit
+    this.#clock = clock
+    this.#deadline = deadline
+    this.#epoch = unit.machine.current?.epoch
+    this.#standby = unit.machine.current?.standby ?? ''
+  }
+
+  /** What the handover is waiting for; '' if that needs no explanation. */
+  get progress(): string {
+    const standby = this.#standby
+    if (this.#phase === 'awaiting comparison') return `${standby} is comparing its old data, while the services run`
+    if (this.#phase === 'checking') return `checking ${standby}`
+    if (this.#phase !== 'sending rounds') return ''
+    const { loss = 0, backlog } = this.#unit.rounds?.state ?? {}
+    if (backlog) return `updating the mirror while the services run, ${backlogText(backlog)}`
+    return `${loss === 0 ? 'comparing all data with' : 'updating'} the mirror on ${standby} while the services run`
+  }
+
+  /** Resolves when the standby is the owner. After a failure, the unit starts its containers again. */
+  async run(): Promise<void> {
+    const unit = this.#unit
+    const work = unit.rounds ? unit.rounds.whileHeld((send) => this.#copyAndSwap(send)) : this.#copyAndSwap(undefined)
+    if (this.#deadline === Infinity) return work
+    // A round or a backup that outlasts the deadline continues, because the standby needs its data anyway.
+    let hasEnded = false
+    const timeout = unit.until(() => {
+      if (hasEnded || this.#phase === 'stopped') return true
+      this.#requireTime()
+      return false
+    })
+    await Promise.race([work, timeout.then(() => work)]).finally(() => {
+      hasEnded = true
+    })
+  }
+
+  async #copyAndSwap(sendRound: SendRound | undefined): Promise<void> {
+    const unit = this.#unit
+    const { machine, plan } = unit
+    const begin = this.#clock()
+    await unit.until(() => machine.peerObstacle !== undefined || this.#clock() - begin > readinessTimeout)
+    let hasMirror = await this.#catchUp(sendRound)
+    if (plan.data && !hasMirror) {
+      this.#enter('backing up')
+      await this.#untilStandbyHas(await unit.backUp())
+      // A standby that has handed the unit over accepts rounds only after a backup.
+      hasMirror = await this.#catchUp(sendRound)
+    }
+    const usesBackup = plan.data !== undefined && !hasMirror
+    await this.#checkStandby({ id: randomBytes(8).toString('hex'), usesBackup })
+    this.#enter('stopped')
+    let description: Promise<void> | undefined
+    await unit
+      .whileStopped(async () => {
+        const lastRound = hasMirror ? await sendRound?.() : undefined
+        // The standby need not wait for this work, but a shutdown and the next round must.
+        description = lastRound === undefined ? undefined : unit.describeHandover(lastRound)
+        const outdatedCounter = usesBackup ? await unit.backUp() : undefined
+        await unit.read()
+        return { ...withSwappedHosts(this.#confirmed()), isLossless: true, lastRound, outdatedCounter }
+      })
+      .finally(() => description)
+  }
+
+  /** @returns whether the mirror works */
+  async #catchUp(sendRound: SendRound | undefined): Promise<boolean> {
+    this.#enter('awaiting comparison')
+    await this.#until(() => !this.#unit.peerState.isComparing)
+    for (let count = 1, duration = Infinity; sendRound && count <= roundsMax && duration > shortRound; count++) {
+      this.#enter('sending rounds')
+      const start = this.#clock()
+      // The unit reports why a round has failed.
+      if ((await sendRound().catch(() => undefined)) === undefined) return false
+      duration = this.#clock() - start
+    }
+    return sendRound !== undefined
+  }
+
+  /** A standby of release 0.9.0 ignores the request, so the results of its regular checks count. */
+  async #checkStandby(request: CheckRequest): Promise<void> {
+    const unit = this.#unit
+    const start = this.#clock()
+    this.#enter('checking')
+    unit.checkRequest = request
+    try {
+      await this.#untilStandbyHas(-1, () => {
+        const { check } = unit.peerState
+        if (check === undefined) return ''
+        if (check.id === request.id) return check.obstacle
+        if (this.#clock() - start > checkTimeout)
+          throw new Error(`${this.#standby} is waiting for a disk or for Docker`)
+        return undefined
+      })
+    } finally {
+      unit.checkRequest = undefined
+    }
+  }
+
+  /** @param checkObstacle returns undefined while the standby is still checking */
+  #untilStandbyHas(outdatedCounter: number, checkObstacle = (): string | undefined => ''): Promise<void> {
+    const unit = this.#unit
+    // The last reply may be from before the standby has begun to shut down.
+    const { peerState, machine } = unit
+    let readyAt = this.#clock()
+    return this.#until(() => {
+      const { acceptsRounds, unpackedCounter } = unit.peerState
+      // A standby of release 0.8.0 may need a long time to unpack the backup.
+      const isMissing = acceptsRounds !== undefined && unpackedCounter <= outdatedCounter
+      const shortage = isMissing
+        ? `${this.#standby} can use neither rounds nor backups. Run "docker rollcall status"`
+        : ''
+      const checked = checkObstacle()
+      const obstacle = unit.ownObstacle || machine.peerObstacle || shortage || checked
+      if (!obstacle) readyAt = this.#clock()
+      else if (this.#clock() - readyAt > readinessTimeout) throw new Error(obstacle)
+      return obstacle === '' && unit.peerState !== peerState && unpackedCounter > outdatedCounter
+    })
+  }
+
+  #enter(phase: Phase): void {
+    this.#confirmed()
+    this.#requireTime()
+    this.#phase = phase
+  }
+
+  #until(isDone: () => boolean): Promise<void> {
+    return this.#unit.until(() => {
+      this.#enter(this.#phase)
+      return isDone()
+    })
+  }
+
+  #requireTime(): void {
+    if (this.#clock() > this.#deadline) throw new Error(`${this.#standby} was not ready in time`)
+  }
+
+  /** @returns the ownership @throws Error if the standby must not get the unit */
+  #confirmed(): Ownership {
+    const unit = this.#unit
+    const { current } = unit.machine
+    const standby = this.#standby
+    if (!current || !standby || !unit.isInCharge || current.epoch !== this.#epoch || current.standby !== standby)
       throw new Error('the owner or the standby has changed')
-    if (!machine.isPeerResponding(clock())) throw new Error(`${standby} does not respond`)
+    if (!unit.machine.isPeerResponding(this.#clock())) throw new Error(`${standby} does not respond`)
     if (unit.peerState.isShuttingDown) throw new Error(`${standby} is shutting down`)
     if (unit.rounds?.obstacle) throw new Error(`${unit.rounds.state?.problem?.text}. Run "docker rollcall status"`)
     return current
   }
-  const untilStandbyHas = (outdatedCounter: number): Promise<void> => {
-    // The last reply may be from before the standby has begun to shut down.
-    const { peerState } = unit
-    let readyAt = clock()
-    return unit.until(() => {
-      confirmed()
-      if (clock() > deadline) throw new Error(`${standby} was not ready in time`)
-      const { acceptsRounds, unpackedCounter } = unit.peerState
-      // A standby of release 0.8.0 may need a long time to unpack the backup.
-      const isMissing = acceptsRounds !== undefined && unpackedCounter <= outdatedCounter
-      const shortage = isMissing ? `${standby} can use neither rounds nor backups. Run "docker rollcall status"` : ''
-      const obstacle = unit.ownObstacle || (machine.peerObstacle === '' ? shortage : machine.peerObstacle)
-      if (obstacle === '') readyAt = clock()
-      else if (clock() - readyAt > readinessTimeout) throw new Error(obstacle)
-      return obstacle === '' && unit.peerState !== peerState && unpackedCounter > outdatedCounter
-    })
-  }
-  await unit.read()
-  const begin = clock()
-  await unit.until(() => machine.peerObstacle !== undefined || clock() - begin > readinessTimeout)
-  confirmed()
-  let hasMirror = await catchUp(sendRound, clock)
-  confirmed()
-  if (plan.data && !hasMirror) {
-    await untilStandbyHas(await unit.backUp())
-    // A standby that has handed the unit over accepts rounds only after a backup.
-    hasMirror = await catchUp(sendRound, clock)
-  }
-  await untilStandbyHas(-1)
-  await unit.whileStopped(async () => {
-    const lastRound = hasMirror ? await sendRound?.() : undefined
-    const outdatedCounter = plan.data && !hasMirror ? await unit.backUp() : undefined
-    await unit.read()
-    return { ...withSwappedHosts(confirmed()), isLossless: true, lastRound, outdatedCounter }
-  })
-}
-
-/** @returns whether the mirror works */
-async function catchUp(sendRound: SendRound | undefined, clock: () => Millis): Promise<boolean> {
-  for (let count = 1, duration = Infinity; sendRound && count <= roundsMax && duration > shortRound; count++) {
-    const start = clock()
-    // The unit reports why a round has failed.
-    if ((await sendRound().catch(() => undefined)) === undefined) return false
-    duration = clock() - start
-  }
-  return sendRound !== undefined
 }

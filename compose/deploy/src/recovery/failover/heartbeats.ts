@@ -13,7 +13,25 @@ export interface PeerState {
   acceptsRounds?: boolean
   /** Whether a takeover could start from a round of the present plan and epoch. */
   hasMirror?: boolean
+  /** Whether the rounds wait for the comparison of the standby's old data. */
+  isComparing?: boolean
+  /** Release 0.9.0 does not check on request, and does not send this field. */
+  check?: CheckResult
   isShuttingDown: boolean
+}
+
+/** Asks the standby to repeat its checks for a handover. */
+export interface CheckRequest {
+  id: string
+  /** Whether the standby will need room for a restore. */
+  usesBackup: boolean
+}
+
+export interface CheckResult {
+  /** Of the request; '' before the first request. */
+  id: string
+  /** '' if the standby has passed. */
+  obstacle: string
 }
 
 /**
@@ -21,7 +39,7 @@ export interface PeerState {
  * Release 0.7.0 has only one peer, and sends neither `host` nor `state`.
  */
 type Message = { sender: string; host?: string } & (
-  | { heartbeat: Heartbeat }
+  | { heartbeat: Heartbeat; check?: CheckRequest | undefined }
   | { reply: Reply; epoch: number; state?: PeerState }
 )
 

@@ -41,15 +41,15 @@ export class StandbyChecks {
   async requireStartable(stopped: readonly string[] = []): Promise<void> {
     const now = this.#context.clock()
     if (now - this.#passedAt < checkInterval) return
-    await this.requireImages()
-    const paths = this.#neededPaths(stopped)
-    const ports = this.#plan.containers.filter(({ name }) => !stopped.includes(name)).flatMap(publishedPortsOf)
-    if (paths.length > 0 || ports.length > 0) {
-      const survey = await this.#survey({ paths: paths.map(({ path }) => path), withListeners: ports.length > 0 })
-      this.#requirePaths(paths, survey)
-      if (ports.length > 0) await this.#requirePorts(ports, survey)
-    }
+    await this.#check(stopped, (request) => this.#survey(request))
     this.#passedAt = now
+  }
+
+  /** Like `requireStartable`, but relies on no earlier result, however long the check takes. */
+  async requireStartableNow(stopped: readonly string[] = []): Promise<void> {
+    // If this check fails, the regular check must disarm the standby soon.
+    this.#passedAt = -Infinity
+    await this.#check(stopped, (request) => this.#callWorker('surveyHost', request))
   }
 
   /** @throws Error with the cause and the remedy */
@@ -65,6 +65,16 @@ export class StandbyChecks {
         }
         checked.add(image)
       }
+  }
+
+  async #check(stopped: readonly string[], surveyHost: (request: SurveyRequest) => Promise<HostSurvey>): Promise<void> {
+    await this.requireImages()
+    const paths = this.#neededPaths(stopped)
+    const ports = this.#plan.containers.filter(({ name }) => !stopped.includes(name)).flatMap(publishedPortsOf)
+    if (paths.length === 0 && ports.length === 0) return
+    const survey = await surveyHost({ paths: paths.map(({ path }) => path), withListeners: ports.length > 0 })
+    this.#requirePaths(paths, survey)
+    if (ports.length > 0) await this.#requirePorts(ports, survey)
   }
 
   get #protectCommand(): string {

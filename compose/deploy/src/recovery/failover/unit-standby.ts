@@ -6,6 +6,7 @@ import type { FailoverContext } from '../context.ts'
 import type { StandbyState } from '../mirror/standby-data.ts'
 import type { PlanWithData } from '../mirror/unit-parts.ts'
 import type { CallWorker } from '../worker-process.ts'
+import { handoverIndexOf } from './former-owner.ts'
 import type { PeerState } from './heartbeats.ts'
 
 export class UnitStandby {
@@ -25,12 +26,9 @@ export class UnitStandby {
 
   /** Asks the worker. @param ownership undefined if this host must not accept rounds */
   async update(ownership: Ownership | undefined, swaps: number): Promise<void> {
-    const [latest] = ownership?.takeovers ?? []
-    const hasHandedOver = latest?.from === this.#context.host && latest.backupAt > 0 && latest.loss === 0
+    const handoverIndex = handoverIndexOf(this.#context.host, ownership?.takeovers[0])
     const source =
-      ownership && this.#plan.unit
-        ? { owner: ownership.owner, epoch: ownership.epoch, swaps, handoverIndex: hasHandedOver ? latest.index : 0 }
-        : null
+      ownership && this.#plan.unit ? { owner: ownership.owner, epoch: ownership.epoch, swaps, handoverIndex } : null
     const refusals = this.#refusals
     if (source) this.#openEpoch = source.epoch
     const state = await this.#callWorker('standBy', this.#plan, source)
@@ -57,9 +55,9 @@ export class UnitStandby {
 
   /** @param swaps how often the owner has changed under the plan */
   peerState(epoch: number, swaps: number): Omit<PeerState, 'isShuttingDown'> {
-    const { backup, acceptsRounds } = this.#state
+    const { backup, acceptsRounds, isComparing = false } = this.#state
     const hasMirror = this.#mirrorTimeIn(epoch) !== undefined
-    return { unpackedCounter: backup?.epoch === swaps ? backup.counter : 0, acceptsRounds, hasMirror }
+    return { unpackedCounter: backup?.epoch === swaps ? backup.counter : 0, acceptsRounds, hasMirror, isComparing }
   }
 
   /** Why this host must not start from its copies; '' if it may. @param writesEnd when the owner has stopped writing at the latest, by the wall clock */

@@ -19,18 +19,18 @@ const unpackedSchema = z.object({
   copies: z.record(z.string().check(z.regex(/\/\.rollcall-standby-\w{16}$/)), z.unknown()),
 })
 
-/** @param mayReuseData whether the data from before a handover may become the mirror */
+/** @param mayReuseData whether the data from before a handover may become the mirror, as far as that data is proven */
 export async function adoptOldData(
   context: RecoveryContext,
   { project, records }: Mirror,
   parts: readonly (UnitPart & { copy: MirrorCopy })[],
   mayReuseData: boolean,
 ): Promise<void> {
-  const oldCopies = mayReuseData ? (records.handover?.oldCopies ?? {}) : {}
+  const { oldCopies = {}, provenPaths = [] } = (mayReuseData && records.handover) || {}
   const unpacked = unpackedCopiesOf(context, project)
   records.saveHandover(undefined)
   for (const { job, item, copy } of parts) {
-    const oldCopy = oldCopies[item.place.path]
+    const oldCopy = provenPaths.includes(item.place.path) ? oldCopies[item.place.path] : undefined
     if (oldCopy !== undefined && !copy.exists) await adoptOldCopy(context, oldCopy, copy)
     const id = hash('sha256', `${localRepository(context, job).url} ${item.name} ${item.place.path}`).slice(0, 16)
     const directory = unpacked.find((each) => each.endsWith(id))

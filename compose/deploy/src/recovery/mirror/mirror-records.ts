@@ -1,5 +1,7 @@
 /** What a host stores about the mirror of one project. The files have format 1. Field names are stored; never rename them. */
+import fs from 'node:fs'
 import type { Millis } from 'registry/model'
+import type { LostWrites } from 'registry/ownership'
 import * as z from 'zod/mini'
 import { jsonFileIn } from '../../model/backups/recovery-plan.ts'
 import type { RecoveryFiles } from '../recovery-files.ts'
@@ -51,15 +53,32 @@ interface CheckRecord {
 }
 
 /** On a host that has begun to hand the unit over. */
-interface HandoverRecord {
+export interface HandoverRecord {
   containerIds: string[]
   /** The index of the ownership before the handover. */
   index: number
   /** Where the data of these containers was set aside, by its former path. */
   oldCopies: Record<string, string>
+  /** The former paths whose old data equals the data that was handed over. Undefined until the comparison has ended. */
+  provenPaths?: string[] | undefined
+}
+
+export interface LostWritesRecord extends LostWrites {
+  /** Of the takeover. */
+  index: number
+  /** The host's paths of the old data that differs. */
+  oldCopies: string[]
+}
+
+/** On a former owner. Outlasts the unit's plan, as the old data does. */
+interface OldDataRecord {
+  /** The host's paths of the old data from handovers that may have writes of its own. */
+  unproven: string[]
+  lostWrites: LostWritesRecord[]
 }
 
 export const mirrorsFolder = 'mirrors'
+const oldDataFolder = 'mirror-old-data'
 const folders = { sources: 'mirror-sources', check: 'mirror-checks', handover: 'mirror-handovers' }
 
 const text = z.string()
@@ -72,7 +91,16 @@ const mirrorSchema = z.object({
 })
 const sourcesSchema = z.object({ sources: z.record(text, z.object({ backupEpoch: number, id: text })) })
 const checkSchema = z.object({ checkedAt: number, difference: z.optional(text) })
-const handoverSchema = z.object({ containerIds: z.array(text), index: number, oldCopies: z.record(text, text) })
+const handoverSchema = z.object({
+  containerIds: z.array(text),
+  index: number,
+  oldCopies: z.record(text, text),
+  provenPaths: z.optional(z.array(text)),
+})
+const oldDataSchema = z.object({
+  unproven: z.array(text),
+  lostWrites: z.array(z.object({ index: number, since: number, text, oldCopies: z.array(text) })),
+})
 
 /** A damaged file counts as missing. */
 export class MirrorRecords {
@@ -112,13 +140,31 @@ export class MirrorRecords {
     return this.#read(folders.handover, handoverSchema)
   }
 
+  /** The description goes with the record. */
   saveHandover(record: HandoverRecord | undefined): void {
     this.#save(folders.handover, record)
+    if (record === undefined)
+      for (const suffix of ['', '.new']) fs.rmSync(this.descriptionFile + suffix, { force: true })
+  }
+
+  /** The path in this container at which a handover describes its last round. */
+  get descriptionFile(): string {
+    return `${this.#files.directory}/${jsonFileIn(folders.handover, this.#project).replace(/json$/, 'entries')}`
+  }
+
+  get oldData(): OldDataRecord {
+    return this.#read<OldDataRecord>(oldDataFolder, oldDataSchema) ?? { unproven: [], lostWrites: [] }
+  }
+
+  saveOldData(record: OldDataRecord): void {
+    this.#save(oldDataFolder, record.unproven.length + record.lostWrites.length > 0 ? record : undefined)
   }
 
   /** Removes the files that only an owner or a former owner needs. */
   forgetOwnership(): void {
-    for (const folder of Object.values(folders)) this.#save(folder, undefined)
+    this.saveSources(undefined)
+    this.saveCheck(undefined)
+    this.saveHandover(undefined)
   }
 
   #read<T>(folder: string, schema: z.ZodMiniType): T | undefined {

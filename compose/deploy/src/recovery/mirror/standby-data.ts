@@ -12,6 +12,7 @@ import { Mirror } from './mirror.ts'
 import { type MirrorMoment, mirrorsFolder } from './mirror-records.ts'
 import { type ExpectedRounds, serveRounds } from './mirror-session.ts'
 import { takeMirror } from './mirror-takeover.ts'
+import { OldDataProof } from './old-data-proof.ts'
 import { authenticating } from './round-protocol.ts'
 import { setOtherDataAside } from './set-aside.ts'
 import type { PlanWithData } from './unit-parts.ts'
@@ -32,6 +33,8 @@ export interface StandbyState {
   backupFailure?: string | undefined
   moment?: MirrorMoment | undefined
   acceptsRounds: boolean
+  /** Whether the rounds wait for the comparison of this host's old data. */
+  isComparing?: boolean
 }
 
 export interface TakeoverRequest {
@@ -70,6 +73,7 @@ export class StandbyData {
   readonly #context: RecoveryContext
   readonly #backups: StandbyBackups
   readonly #mirrors = new Map<string, Mirror>()
+  readonly #proofs = new Map<string, OldDataProof>()
   /** By project. */
   readonly #gates = new Map<string, Gate>()
   /** By project. */
@@ -89,12 +93,25 @@ export class StandbyData {
     await this.#listen()
     const mirror = this.#mirrorOf(plan.project)
     if (mirror.hasFailed && !gate.connection) this.#settleLater(mirror)
-    const { handover } = mirror.records
-    const hasOldData =
-      handover !== undefined && source.handoverIndex > handover.index && Object.keys(handover.oldCopies).length > 0
-    gate.mayReuseData = hasOldData && backup?.epoch === source.swaps
-    const awaitsBackup = hasOldData && !gate.mayReuseData && this.#context.clock() - gate.openedAt < firstBackupTimeout
-    return { backup, backupFailure, moment: mirror.moment, acceptsRounds: !awaitsBackup }
+    const oldData = this.proofOf(plan.project).follow(source.handoverIndex)
+    const isComparing = oldData === 'comparing'
+    gate.mayReuseData = oldData === 'proven' && backup?.epoch === source.swaps
+    const awaitsBackup =
+      oldData === 'proven' && !gate.mayReuseData && this.#context.clock() - gate.openedAt < firstBackupTimeout
+    return { backup, backupFailure, moment: mirror.moment, acceptsRounds: !isComparing && !awaitsBackup, isComparing }
+  }
+
+  proofOf(project: string): OldDataProof {
+    const proof = this.#proofs.get(project) ?? new OldDataProof(this.#context, project)
+    this.#proofs.set(project, proof)
+    return proof
+  }
+
+  /** For a handover by backups. An incomplete mirror would give way, so the standby then cannot tell. @throws NoRoomForRestore */
+  async requireRoomForBackup(plan: PlanWithData): Promise<void> {
+    const mirror = this.#mirrorOf(plan.project)
+    const hasCopies = Object.keys(mirror.records.mirror.copies).length > 0
+    if (!hasCopies || !(await this.#isExpendable(mirror, plan))) await this.#backups.requireRoom(plan)
   }
 
   /** No round of the project is confirmed after this call, until the next `standBy`. */
@@ -114,6 +131,7 @@ export class StandbyData {
     if (!plan.unit) return restore()
     const mirror = this.#mirrorOf(plan.project)
     this.refuseRounds(plan.project)
+    this.proofOf(plan.project).pause()
     return mirror.inTurn(async () => {
       const takeMoment = ({ at }: MirrorMoment): Promise<Millis> =>
         takeMirror(this.#context, mirror, plan, epoch).then(() => at)
@@ -151,8 +169,9 @@ export class StandbyData {
     await mirror.inTurn(() => mirror.removeCopies().then(() => removeUnpacked(this.#context, project)))
   }
 
-  /** Resolves when no mirror is being changed. */
+  /** Resolves when no mirror is being changed, and no old data is being compared. */
   async settled(): Promise<void> {
+    for (const proof of this.#proofs.values()) await proof.settled()
     for (const mirror of this.#mirrors.values()) await mirror.inTurn(async () => {})
   }
 

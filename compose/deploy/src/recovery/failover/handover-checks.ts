@@ -1,0 +1,62 @@
+/**
+ * Repeats the standby's checks when the owner asks for that, just before a handover stops the services. The request comes with each
+ * heartbeat, and the result goes with each reply. No result from before the request counts.
+ */
+import type { Millis } from 'registry/model'
+import { messageOf } from '../../model/errors.ts'
+import type { FailoverPlan } from '../../model/failover/failover-plan.ts'
+import type { FailoverContext } from '../context.ts'
+import type { CallWorker } from '../worker-process.ts'
+import type { BackgroundSteps } from './background-steps.ts'
+import type { CheckRequest, CheckResult } from './heartbeats.ts'
+import { missingPlaceholders } from './placeholder.ts'
+import type { ShareChecks } from './share-checks.ts'
+import type { StandbyChecks } from './standby-checks.ts'
+
+interface UnitParts {
+  plan: FailoverPlan
+  steps: BackgroundSteps
+  checks: StandbyChecks
+  shares: ShareChecks
+  callWorker: CallWorker
+}
+
+const purpose = 'pass the checks for a handover'
+const retryInterval: Millis = 2000
+
+export class HandoverChecks {
+  /** From the owner's last heartbeat. */
+  request: CheckRequest | undefined
+  /** Of the last check that has ended. */
+  result: CheckResult = { id: '', obstacle: '' }
+  readonly #context: FailoverContext
+  readonly #unit: UnitParts
+
+  constructor(context: FailoverContext, unit: UnitParts) {
+    this.#context = context
+    this.#unit = unit
+  }
+
+  /** Call at each tick of a standby. Repeats a failed check. @param stopped as in `StandbyChecks` */
+  follow(stopped: readonly string[] | undefined): void {
+    const { request, result } = this
+    if (request === undefined || (request.id === result.id && result.obstacle === '')) return
+    this.#unit.steps.attempt(purpose, request.id === result.id ? retryInterval : 0, async () => {
+      const obstacle = await this.#check(request, stopped).then(
+        () => '',
+        (error) => `${this.#context.host} cannot take over: ${messageOf(error)}`.slice(0, 400),
+      )
+      this.result = { id: request.id, obstacle }
+    })
+  }
+
+  async #check({ usesBackup }: CheckRequest, stopped: readonly string[] | undefined): Promise<void> {
+    const { plan, checks, shares, callWorker } = this.#unit
+    const { data } = plan
+    await shares.requireAvailableNow()
+    await checks.requireStartableNow(stopped)
+    if ((await missingPlaceholders(this.#context, plan)).length > 0) throw new Error('it is still preparing')
+    // The standby has confirmed only the rounds for which it had room.
+    if (data && usesBackup) await callWorker('requireRoomForBackup', { ...plan, data })
+  }
+}
