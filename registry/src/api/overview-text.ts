@@ -6,6 +6,8 @@ import { shortened } from '../lib/counts.ts'
 import { oneLine } from '../lib/one-line.ts'
 import {
   type Answer,
+  type BacklogShape,
+  backlogShapeText,
   backupsAnswer,
   type HostLossShape,
   hasManyProjects,
@@ -126,7 +128,13 @@ export const hostsText = (hosts: readonly string[]): string =>
   hosts.length <= 2 ? hosts.join(', ') : `${hosts[0]} +${hosts.length - 1}`
 
 /** '' for a project without failover. */
-export function standbyText({ Standbys, StandbysReady }: ProjectLineShape): string {
-  if (StandbysReady) return hostsText(Standbys)
-  return Standbys.length === 0 ? 'none' : `${hostsText(Standbys)} (not ready)`
+export function standbyText({ Standbys, StandbysReady, Backlog }: ProjectLineShape): string {
+  if (Standbys.length === 0) return StandbysReady ? '' : 'none'
+  return hostsText(Standbys) + readinessText(StandbysReady, Backlog)
+}
+
+/** Follows the name of a standby. '' for a standby that is ready and up to date. */
+export function readinessText(isReady: boolean, backlog: BacklogShape | undefined): string {
+  const notes = [...(isReady ? [] : ['not ready']), ...(backlog ? [backlogShapeText(backlog)] : [])]
+  return notes.length === 0 ? '' : ` (${notes.join(': ')})`
 }

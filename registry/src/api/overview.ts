@@ -4,7 +4,7 @@
  */
 import { count, shortened } from '../lib/counts.ts'
 import type { Millis } from '../model.ts'
-import { lossDurationText } from './ownership.ts'
+import { backlogText, lossDurationText, type MirrorBacklog } from './ownership.ts'
 import type { ProjectStatus } from './project-shapes.ts'
 
 export interface OverviewShape {
@@ -30,11 +30,27 @@ export interface ProjectLineShape extends Answer {
   Standbys: string[]
   /** Whether every service with failover has a standby that would take over. */
   StandbysReady: boolean
+  /** Only while much data waits for the standby's mirror. */
+  Backlog?: BacklogShape
   /** The writes that the loss of a host may cost, such as `35 seconds` or `since the backup`; '' without data. */
   PossibleLoss: string
   /** The newest backup of the service whose backup is oldest, in RFC 3339; '' if a service has none. Absent without data. */
   BackupAt?: string | undefined
 }
+
+export interface BacklogShape {
+  Bytes: number
+  /** How long the transfer will take at the recent rate. Absent until the owner has measured a rate. */
+  Seconds?: number
+}
+
+export const backlogShape = ({ bytes, duration }: MirrorBacklog): BacklogShape => ({
+  Bytes: bytes,
+  ...(duration !== undefined && { Seconds: Math.ceil(duration / 1000) }),
+})
+
+export const backlogShapeText = ({ Bytes, Seconds }: BacklogShape): string =>
+  backlogText({ bytes: Bytes, duration: Seconds && Seconds * 1000 })
 
 export interface TakeoverShape {
   Project: string
@@ -88,6 +104,8 @@ export interface LossEffect extends Partial<RecoveryPromise> {
   Text: string
   /** The standby would start from its mirror. Absent if the standby would start from a backup, or without data. */
   FromMirror?: true
+  /** The mirror is missing or outdated, so the standby may restore a backup. `RecoverySeconds` leaves that time out. */
+  MayRestore?: true
   /** How to avoid the effect, in a sentence. */
   Advice?: string
 }
@@ -174,6 +192,10 @@ const minutesText = (minutes: number): string =>
 export const approximateTime = (time: Millis): string =>
   `about ${time <= 50_000 ? `${Math.ceil(time / 5000) * 5} seconds` : minutesText(Math.round(time / 60_000))}`
 
+/** The agents know neither the size of a backup nor the speed of the standby's disk. */
+export const recoveryTimeText = (time: Millis, mayRestore: boolean): string =>
+  `${approximateTime(time)}${mayRestore ? ' plus the time of a restore' : ''}`
+
 /** The loss is rounded up, except for the few seconds that every backup takes. */
 function roundedLoss({ DataLossSeconds = 0, FromMirror }: LossEffect): { seconds: number; text: string } {
   if (FromMirror) return { seconds: DataLossSeconds, text: lossDurationText(DataLossSeconds * 1000) }
@@ -191,8 +213,10 @@ export function possibleLossText(effects: readonly LossEffect[]): string {
 }
 
 function promiseText({ RecoverySeconds }: RecoveryPromise, { HostLosses }: OverviewShape): string {
-  const loss = possibleLossText(HostLosses.flatMap(({ Effects }) => Effects))
-  return `in ${approximateTime(RecoverySeconds * 1000)}${loss && `, and may lose ${loss} of writes`}`
+  const effects = HostLosses.flatMap(({ Effects }) => Effects)
+  const loss = possibleLossText(effects)
+  const mayRestore = effects.some(({ MayRestore }) => MayRestore)
+  return `in ${recoveryTimeText(RecoverySeconds * 1000, mayRestore)}${loss && `, and may lose ${loss} of writes`}`
 }
 
 export function survivalAnswer(overview: OverviewShape): Answer {

@@ -1,6 +1,8 @@
 /** `GET /v1/rollcall/projects`: the multi-host Compose projects and their containers. Times are RFC 3339, or '' if unknown. */
+
 import type { Dependency, Mount, ReportedContainer } from './container-reports.ts'
 import type { DeploymentShape } from './deployments.ts'
+import type { BacklogShape } from './overview.ts'
 import type { ClusterProblemShape } from './shapes.ts'
 
 /** `unknown`: nothing is known to be wrong, but the state of a container is not known. */
@@ -62,6 +64,8 @@ export interface ProjectServiceShape {
     Reason: string
     /** The greatest age that the standby's mirror has reached lately. Absent unless rounds arrive. */
     MirrorAgeSeconds?: number
+    /** Only while much data waits for the standby's mirror. */
+    Backlog?: BacklogShape
   }
 }
 

@@ -7,7 +7,7 @@ import { ageText, newestBackupTime } from '../api/backup-reports.ts'
 import { containerPhase } from '../api/container-meta.ts'
 import { catalogSpelling } from '../api/container-reports.ts'
 import { isOwnService } from '../api/entry-point.ts'
-import { approximateTime } from '../api/overview.ts'
+import { recoveryTimeText } from '../api/overview.ts'
 import { lossDurationText } from '../api/ownership.ts'
 import { readNetworks } from '../api/spanning-networks.ts'
 import type { WhatIfShape } from '../api/what-if-shape.ts'
@@ -34,7 +34,7 @@ import { backupCoverage, hasUploads } from './projects/backup-coverage.ts'
 import { isReady } from './projects/container-conditions.ts'
 import { type ExpectedTakeover, isTakenOver, takeoversWithout } from './projects/expected-takeovers.ts'
 import { staysStopped, takeoverTimes } from './projects/failover-units.ts'
-import { mirrorLoss } from './projects/mirror-loss.ts'
+import { mayRestoreBackup, mirrorLoss } from './projects/mirror-loss.ts'
 import { type ProjectService, projectServices, runsOn } from './projects/project-state.ts'
 import { splitData } from './projects/service-faults.ts'
 import { entryWithout, hostNames, sitesOf } from './sites.ts'
@@ -252,11 +252,12 @@ function takeoverText(takeovers: readonly ExpectedTakeover[], now: Millis): Cons
     const at = times.length > 0 ? Math.min(...times) : 0
     const { wait, start } = takeoverTimes(service)
     const loss = mirrorLoss(service.ownership, owner, at, now)
+    const mayRestore = mayRestoreBackup(service.ownership, at, now)
     const source =
       loss !== undefined
-        ? `the mirror, and could lose ${lossDurationText(loss)} of writes`
+        ? `the mirror${mayRestore ? ' or a newer backup' : ''}, and could lose ${lossDurationText(loss)} of writes`
         : at > 0 && `a backup that is now ${ageText(now - at)} old`
-    const data = source ? ` after ${approximateTime(wait + start)}, from ${source}` : ''
+    const data = source ? ` after ${recoveryTimeText(wait + start, mayRestore)}, from ${source}` : ''
     return {
       Topic: 'services',
       Status: source ? 'warning' : 'passing',

@@ -1,6 +1,7 @@
 /** `projects`: the multi-host Compose projects, or the containers of one project. */
 
 import { deploymentDetails } from '../../api/deployment-text.ts'
+import { backlogShapeText } from '../../api/overview.ts'
 import { lossDurationText } from '../../api/ownership.ts'
 import type { ProjectContainerShape, ProjectShape } from '../../api/project-shapes.ts'
 import { datacenterFlag } from '../../client/node/connection-flags.ts'
@@ -75,11 +76,13 @@ function projectLines(
     Name,
     DependsOn.join(', '),
   ])
-  const mirrors = Services.flatMap(({ Name, Failover }) =>
-    Failover?.MirrorAgeSeconds
-      ? [[Name, Failover.Standby, `up to ${lossDurationText(Failover.MirrorAgeSeconds * 1000)}`]]
-      : [],
-  )
+  const mirrors = Services.flatMap(({ Name, Failover }) => {
+    const { Standby = '', MirrorAgeSeconds, Backlog } = Failover ?? {}
+    const age = MirrorAgeSeconds ? `up to ${lossDurationText(MirrorAgeSeconds * 1000)}` : '-'
+    return MirrorAgeSeconds || Backlog
+      ? [[Name, Backlog ? `${Standby} (${backlogShapeText(Backlog)})` : Standby, age]]
+      : []
+  })
   const history = Deployments.slice(0, deploymentsMax).flatMap((each) => {
     const [first = '', ...rest] = deploymentDetails(each)
     const head = [localTime(each.StartedAt), each.Action, each.By, each.Result]

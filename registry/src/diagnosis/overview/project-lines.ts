@@ -1,12 +1,13 @@
 /** One line for each project: its state, its hosts and standbys, the writes that the loss of a host may cost, and its newest backup. */
 import {
   type Answer,
+  backlogShape,
   type OverviewShape,
   type ProjectLineShape,
   possibleLossText,
   projectOverview,
 } from '../../api/overview.ts'
-import { lossDurationText, publishesLoss } from '../../api/ownership.ts'
+import { currentBacklog, lossDurationText, publishesLoss } from '../../api/ownership.ts'
 import type { Millis, NodeName } from '../../model.ts'
 import type { HostState } from '../cluster-state.ts'
 import { plainText } from '../plain-text.ts'
@@ -27,6 +28,7 @@ export function projectLine(
   const services = project.services.toSorted((one, other) => rank(other) - rank(one))
   const ownerships = services.flatMap(({ ownership }) => ownership ?? [])
   const standbys = ownerships.map(({ standby }) => plainText(standby)).filter((name) => name !== '')
+  const backlog = ownerships.map(currentBacklog).find(Boolean)
   return {
     Name: project.name,
     ...stateOf(project, overview, silent),
@@ -35,6 +37,7 @@ export function projectLine(
     StandbysReady: ownerships.every(
       ({ isArmed, reason, standby }) => isArmed && reason === '' && !silent.includes(standby),
     ),
+    ...(backlog && { Backlog: backlogShape(backlog) }),
     PossibleLoss: possibleLoss(overview, ownerships.length > 0, mirroredLosses(services, hosts, now)),
     BackupAt: overview.Backups.map(({ At }) => At).sort()[0],
   }

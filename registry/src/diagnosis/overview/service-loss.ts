@@ -1,12 +1,12 @@
 /** What happens to one service of a project without one of its hosts. */
 import { newestBackupTime, overdueAt, recoveryService } from '../../api/backup-reports.ts'
-import { approximateTime, type LossEffect, type RecoveryPromise } from '../../api/overview.ts'
+import { type LossEffect, type RecoveryPromise, recoveryTimeText } from '../../api/overview.ts'
 import { lossDurationText } from '../../api/ownership.ts'
 import type { Millis, NodeName } from '../../model.ts'
 import type { HostState } from '../cluster-state.ts'
 import { backupCoverage, hasUploads } from '../projects/backup-coverage.ts'
 import { isExposed, isServing, withoutUncopiedMounts } from '../projects/container-conditions.ts'
-import { mirrorLoss } from '../projects/mirror-loss.ts'
+import { mayRestoreBackup, mirrorLoss } from '../projects/mirror-loss.ts'
 import type { ProjectService } from '../projects/project-state.ts'
 import { type HostBackup, hasFutureDate, writtenData } from '../projects/service-backups.ts'
 import { splitData } from '../projects/service-faults.ts'
@@ -27,7 +27,7 @@ interface LossFacts {
   now: Millis
 }
 
-type Loss = Pick<LossEffect, 'Outcome' | 'Text' | 'Advice' | 'FromMirror' | keyof RecoveryPromise>
+type Loss = Pick<LossEffect, 'Outcome' | 'Text' | 'Advice' | 'FromMirror' | 'MayRestore' | keyof RecoveryPromise>
 
 export const stops = (reason: string): Loss => ({ Outcome: 'stops', Text: `will be down (${reason})` })
 export const uncertain = (reason: string): Loss => ({ Outcome: 'uncertain', Text: `may be down (${reason})` })
@@ -51,17 +51,22 @@ function takeover(service: ProjectService, standby: HostState, { host, members, 
   if (!isPassingOn(standby, recoveryService)) return uncertain(`${recoveryService} does not report on ${name}`)
   if (!service.containers.some((each) => isServing(each) || each.condition === 'unknown'))
     return uncertain('not running properly now')
-  const recovery = { Outcome: 'fails-over', RecoverySeconds: Math.ceil(downtime / 1000) } as const
   const parts = members.flatMap((each) =>
     each.isJob && !hasUploads(each) ? [] : (backupCoverage(each, members)?.parts ?? []),
   )
   const backups = parts.map((reports) => reports.filter(({ target }) => target === name))
   const backupLoss = Math.max(...backups.map((reports) => dataLoss(reports, now)))
   const backupAt = Number.isFinite(backupLoss) ? Math.min(...backups.map(newestBackupTime)) : 0
-  const restart = `will restart on ${name} after ${approximateTime(downtime)}`
+  const mayRestore = mayRestoreBackup(service.ownership, backupAt, now)
+  const recovery = {
+    Outcome: 'fails-over',
+    RecoverySeconds: Math.ceil(downtime / 1000),
+    ...(mayRestore && { MayRestore: mayRestore }),
+  } as const
+  const restart = `will restart on ${name} after ${recoveryTimeText(downtime, mayRestore)}`
   const loss = mirrorLoss(service.ownership, host, backupAt, now)
   if (loss !== undefined) {
-    const Text = `${restart}, from the mirror, and may lose ${lossDurationText(loss)} of writes`
+    const Text = `${restart}, from the mirror${mayRestore ? ' or a newer backup' : ''}, and may lose ${lossDurationText(loss)} of writes`
     return { ...recovery, DataLossSeconds: Math.ceil(loss / 1000), FromMirror: true, Text }
   }
   if (parts.length === 0) return { ...recovery, DataLossSeconds: 0, Text: `will restart on ${name}` }

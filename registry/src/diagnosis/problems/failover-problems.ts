@@ -1,6 +1,8 @@
 /** Services that have just failed over, that cannot start on their new host, that have no armed standby, or whose mirror has a problem. */
 import {
   awaitsFirstData,
+  backlogText,
+  currentBacklog,
   currentMirror,
   fewHostsReason,
   lossText,
@@ -25,6 +27,8 @@ export const takeoverShown: Millis = 300_000
 export const takeoverEnding = 'This warning ends five minutes after the takeover.'
 /** A new standby needs a moment, or its first round or backup. An update needs longer. Rounds fail while the standby reboots. */
 const delays = { arming: 30_000, firstData: 300_000, update: 600_000, failingRounds: 180_000 }
+/** The former owner ends the problem after a prune, but may have left the unit by then. */
+const lostWritesShown: Millis = 7 * 86_400_000
 /** Leaves room for the remedy in a notification. */
 const causeLengthMax = 400
 
@@ -33,6 +37,7 @@ export function failoverProblems(state: ClusterState, now: Millis): Problem[] {
     service.ownership
       ? [
           ...takeoverProblems(service, service.ownership, state.hosts, now),
+          ...lostWritesProblems(service, service.ownership, now),
           ...protectionProblems(service, service.ownership, state, now),
         ]
       : [],
@@ -67,7 +72,13 @@ function roundFailure(ownership: Ownership): MirrorProblem | undefined {
   return problem?.kind === 'failing' && !isIdle ? problem : undefined
 }
 
-const causeOf = ({ text }: MirrorProblem): string => shownText(text).slice(0, causeLengthMax)
+const causeOf = ({ text }: { text: string }): string => shownText(text).slice(0, causeLengthMax)
+
+/** A sentence after a space; '' unless much data waits for the standby. */
+function backlogSentence(ownership: Ownership): string {
+  const backlog = currentBacklog(ownership)
+  return backlog ? ` The transfer to ${ownership.standby} has ${backlogText(backlog)}.` : ''
+}
 
 function about(
   { project, name, qualifiedName }: ProjectService,
@@ -104,6 +115,26 @@ function takeoverProblems(
   ]
 }
 
+function lostWritesProblems(service: ProjectService, { takeovers }: Ownership, now: Millis): Problem[] {
+  return takeovers.flatMap(({ from, to, index, lostWrites }): Problem[] => {
+    if (lostWrites === undefined || now - lostWrites.since > lostWritesShown) return []
+    const prune = `docker rollcall prune ${shellWord(service.project)}`
+    return [
+      {
+        ...about(service, 'docker logs --tail 20 rollcall-recovery', from),
+        id: `lost-writes-${faultId(service)}:${index}`,
+        tone: 'bad',
+        since: lostWrites.since,
+        title: `The handover of ${service.qualifiedName} from ${from} to ${to} has lost writes`,
+        detail: [
+          `${from} reports: ${causeOf(lostWrites)}. Rescue the writes from that data. `,
+          phrase`Then delete the old data with ${code(prune)}, which ends this problem.`,
+        ],
+      },
+    ]
+  })
+}
+
 function standbyProblems(
   service: ProjectService,
   ownership: Ownership,
@@ -113,7 +144,7 @@ function standbyProblems(
   const { owner, standby, isArmed, isSuspended, isStarting, reason, changedAt } = ownership
   const delay = isSuspended ? delays.update : awaitsFirstData(ownership) ? delays.firstData : delays.arming
   const failure = roundFailure(ownership)
-  // The owner also writes the key when the state of the mirror changes, which must not restart the delay.
+  // An owner of release 0.9.0 also renews `changedAt` when the state of the mirror changes, which must not restart the delay.
   const since = Math.min(changedAt, failure?.since ?? Infinity)
   const id = `standby-${faultId(service)}`
   if (reason === fewHostsReason && !isSuspended && silent.includes(owner) && !silent.includes(standby))
@@ -150,7 +181,7 @@ function standbyProblems(
         !silent.includes(owner) &&
         phrase`To choose another standby, run ${code('docker rollcall protect')}.`,
       ...{ id, since, title: `${qualifiedName} has no standby` },
-      detail: `${detail}${rounds} If ${owner} fails, no other host starts ${service.name ? 'the service' : 'the services with data'}.`,
+      detail: `${detail}${rounds}${backlogSentence(ownership)} If ${owner} fails, no other host starts ${service.name ? 'the service' : 'the services with data'}.`,
     },
   ]
 }
@@ -189,14 +220,15 @@ function replacedData(service: ProjectService, { owner }: Ownership, problem: Mi
   }
 }
 
-function failingMirror(service: ProjectService, { owner, standby }: Ownership, problem: MirrorProblem): Problem {
+function failingMirror(service: ProjectService, ownership: Ownership, problem: MirrorProblem): Problem {
+  const { owner, standby } = ownership
   return {
     ...about(service, 'docker logs --tail 20 rollcall-recovery', owner),
     id: `mirror-${faultId(service)}`,
     since: problem.since,
     lostHost: owner,
     title: `The mirror of ${service.qualifiedName} on ${standby} is not being updated`,
-    detail: `${owner} reports: ${causeOf(problem)}. A takeover would lose the writes since the last round or backup.`,
+    detail: `${owner} reports: ${causeOf(problem)}.${backlogSentence(ownership)} A takeover would lose the writes since the last round or backup.`,
   }
 }
 

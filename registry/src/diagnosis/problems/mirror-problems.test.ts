@@ -65,6 +65,12 @@ describe('failing rounds', () => {
     matchSnapshot(texts(sites))
   })
 
+  it('say how much data waits, as a missing standby does', async () => {
+    const mirror = { problem: failingFor(20 * minute), backlog: { bytes: 2.3e9, duration: 15 * minute } }
+    for (const changes of [{}, disarmed])
+      assertMentions(texts(await blog(mirror, changes)), '2.3 GB left, about 15 minutes')
+  })
+
   it('are no problem while the unit is stopped or being updated', async () => {
     for (const changes of [{ reason: stoppedReason }, { isSuspended: true }])
       assert.deepEqual(kinds(await blog({ problem: failingFor(20 * minute) }, { isArmed: false, ...changes })), [])
@@ -107,6 +113,25 @@ describe('a mirror', () => {
     const sites = await blog({})
     sites.backUp('host3', { target: 'host3' })
     assertMentions(texts(sites), 'only the mirror on host2 remains')
+  })
+})
+
+describe('a handover that has lost writes', () => {
+  const lostWrites = { text: 'the old data in /srv/rows.rollcall-moved differs at /table (changed)', since: now }
+  const takeovers = [{ from: 'host2', to: 'host3', at: now, index: 1000, backupAt: now, loss: 0, lostWrites }]
+
+  it('is critical at once, and names the files and their place', async () => {
+    const sites = await blog({}, { takeovers })
+    assert.deepEqual(kinds(sites), ['critical lost-writes-project'])
+    matchSnapshot(texts(sites))
+    assert.doesNotMatch(await sites.read('projects/blog'), /No data was lost/)
+  })
+
+  it('is shown for a week at most', async () => {
+    const isShown = async (days: number) =>
+      /lost-writes/.test(`${kinds(await blog({}, { takeovers }, days * 1440 * minute))}`)
+    assert.equal(await isShown(7), true)
+    assert.equal(await isShown(8), false)
   })
 })
 

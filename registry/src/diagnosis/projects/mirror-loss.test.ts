@@ -6,7 +6,7 @@ import { failingFor, ownMirrored } from '../../../test/web/sample-mirror.ts'
 import { minute, now, SampleSites } from '../../../test/web/sample-sites.ts'
 import { recoveryService } from '../../api/backup-reports.ts'
 import { type LossEffect, recoveryPromise, survivalAnswer } from '../../api/overview.ts'
-import { overviewLines } from '../../api/overview-text.ts'
+import { overviewLines, standbyText } from '../../api/overview-text.ts'
 import type { MirrorState } from '../../api/ownership.ts'
 import { whatIfSteps } from '../what-if.ts'
 
@@ -65,10 +65,24 @@ describe('the possible loss of a unit with a mirror', () => {
     assert.deepEqual(lossOf(sites), { DataLossSeconds: 95, FromMirror: true })
   })
 
-  it('comes from the backups if the rounds fail and a backup is newer', async () => {
+  it('comes from the mirror if a backup is newer by less than two minutes', async () => {
     const sites = await blog({ problem: failingFor(11 * minute) })
+    assert.deepEqual(lossOf(sites), { DataLossSeconds: 695, FromMirror: true })
+    assert.doesNotMatch(answerOf(sites), /restore/)
+  })
+
+  it('comes from the backups if a backup is newer by minutes, whose restore takes time', async () => {
+    const sites = await blog({ problem: failingFor(13 * minute) })
     assert.deepEqual(lossOf(sites), { DataLossSeconds: 900 })
-    assertMentions(whatIf(sites), 'a backup that is now 10 minutes old')
+    assertMentions(whatIf(sites), 'a backup that is now 10 minutes old', 'plus the time of a restore')
+    matchSnapshot(overviewLines(sites.status()))
+  })
+
+  it('covers both copies while a long round leaves the choice open', async () => {
+    const sites = await blog({ loss: 14 * minute })
+    assert.deepEqual(lossOf(sites), { DataLossSeconds: 855, FromMirror: true })
+    assertMentions(overviewLines(sites.status()).join(' ').replace(/\s+/g, ' '), 'the mirror or a newer backup')
+    assertMentions(answerOf(sites), 'plus the time of a restore')
   })
 
   it('is not changed by a repair, or by a failure with a future date', async () => {
@@ -89,6 +103,30 @@ describe('the possible loss of a unit with a mirror', () => {
     assertMentions(answerOf(sites), '5 minutes of writes')
     sites.backUp('host2', { service: 'worker', target: 'host1', interval: minute, at: now - 75_000 })
     assertMentions(answerOf(sites), '70 seconds of writes')
+  })
+})
+
+describe('the data that waits for a standby', () => {
+  const backlog = { bytes: 2.3e9, duration: 15 * minute }
+  const lineOf = (sites: SampleSites) => sites.status().Overview!.Projects!.find(({ Name }) => Name === 'blog')!
+
+  it('is beside the standby, in JSON, and on the pages', async () => {
+    const sites = await blog({ backlog })
+    assert.deepEqual(lineOf(sites).Backlog, { Bytes: 2.3e9, Seconds: 900 })
+    assert.equal(standbyText(lineOf(sites)), 'host2, host1 (2.3 GB left, about 15 minutes)')
+    assertMentions(await sites.read('projects/blog'), '2.3 GB left, about 15 minutes')
+  })
+
+  it('has no time before the owner has measured a rate', async () => {
+    const sites = await blog()
+    await ownMirrored(sites, { loss: 0, backlog: { bytes: 5e8 } }, { isArmed: false })
+    assert.equal(standbyText(lineOf(sites)), 'host2, host1 (not ready: 500 MB left)')
+  })
+
+  it('is left out if it is damaged or belongs to another epoch, and the unit keeps its standby', async () => {
+    const damaged = [null, 'much', { bytes: -1 }, { bytes: '1' }, { bytes: 1, duration: null }]
+    for (const mirror of [...damaged.map((each) => ({ backlog: each as never })), { backlog, epoch: 0 }])
+      assert.equal(standbyText(lineOf(await blog(mirror))), 'host2, host1')
   })
 })
 

@@ -1,6 +1,6 @@
 /** The writes that a takeover from a unit's mirror may lose. The figure counts as in `Takeover.loss`, so that a takeover reports no more. */
 import { recoveryService } from '../../api/backup-reports.ts'
-import { currentMirror, type MirrorProblem, type Ownership } from '../../api/ownership.ts'
+import { currentMirror, type MirrorProblem, type Ownership, outdatesMirror } from '../../api/ownership.ts'
 import type { Millis } from '../../model.ts'
 import type { HostState } from '../cluster-state.ts'
 import { isPassingOn } from '../sites.ts'
@@ -12,7 +12,7 @@ import { isPassingOn } from '../sites.ts'
 const promises = { usual: 15_000, long: 300_000 }
 
 /**
- * Undefined if a takeover would not start from a mirror.
+ * Undefined if a takeover would not start from a mirror. If the choice is open, the figure also covers the backup, which is then newer.
  * @param backupAt the time of the newest usable backup on the standby; 0 if there is none
  */
 export function mirrorLoss(
@@ -26,8 +26,18 @@ export function mirrorLoss(
   const { loss, problem } = mirror
   const promise = owner.isSilent || isPassingOn(owner, recoveryService) ? promises.usual : promises.long
   if (problem === undefined || !stopsRounds(problem)) return loss + promise
-  const lastRoundAt = Math.min(problem.since, now) - loss
-  return backupAt > lastRoundAt ? undefined : now - lastRoundAt + promise
+  // The last round is from before the first failure.
+  const failedAt = Math.min(problem.since, now)
+  return outdatesMirror(backupAt, failedAt) ? undefined : now - (failedAt - loss) + promise
+}
+
+/** Whether a unit that usually starts from its mirror may have to restore a backup. @param backupAt as in `mirrorLoss` */
+export function mayRestoreBackup(ownership: Ownership | undefined, backupAt: Millis, now: Millis): boolean {
+  const mirror = ownership && currentMirror(ownership)
+  if (mirror === undefined || backupAt === 0) return false
+  const { loss, problem } = mirror
+  const measuredAt = problem && stopsRounds(problem) ? Math.min(problem.since, now) : now
+  return loss === 0 || outdatesMirror(backupAt, measuredAt - loss)
 }
 
 /** The greatest age that the mirror has reached lately. Undefined unless rounds arrive. */

@@ -2,6 +2,8 @@
 
 import { newestBackupTime } from '../../api/backup-reports.ts'
 import { catalogSpelling } from '../../api/container-reports.ts'
+import { backlogShape } from '../../api/overview.ts'
+import { currentBacklog } from '../../api/ownership.ts'
 import type {
   ProjectBackupShape,
   ProjectContainerShape,
@@ -82,6 +84,7 @@ function serviceShape(service: ProjectService, all: readonly ProjectService[]): 
   const faultStatus = splitData(service).length > 0 || fault?.tone === 'bad' ? 'critical' : fault && 'warning'
   const unknownHosts = containers.filter(({ condition }) => condition === 'unknown').map(({ host }) => host)
   const age = ownership && mirrorAge(ownership)
+  const backlog = currentBacklog(ownership)
   const isIdleJob = service.isJob && containers.every(({ state }) => state === 'exited')
   return {
     Name: name,
@@ -100,6 +103,7 @@ function serviceShape(service: ProjectService, all: readonly ProjectService[]): 
         Armed: ownership.isArmed,
         Reason: plainText(ownership.reason),
         ...(age !== undefined && { MirrorAgeSeconds: Math.ceil(age / 1000) }),
+        ...(backlog && { Backlog: backlogShape(backlog) }),
       },
     }),
   }

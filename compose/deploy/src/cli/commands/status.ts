@@ -3,7 +3,7 @@ import { print } from 'registrator/print'
 import type { Client } from 'registry/client'
 import { oneLine, withEscapedControls } from 'registry/one-line'
 import { projectOverview, recoveryPromise } from 'registry/overview'
-import { overviewLines, projectCells, projectHeads } from 'registry/overview-text'
+import { overviewLines, projectCells, projectHeads, readinessText } from 'registry/overview-text'
 import { wrappedProblem } from 'registry/problem-text'
 import type { Cluster } from '../../engine/cluster.ts'
 import { messageOf, PluginError } from '../../model/errors.ts'
@@ -118,7 +118,7 @@ function serviceTable({ Services }: Project): string {
     Name,
     [...new Set(Containers.map(({ Host }) => Host))].join(', '),
     Job ? 'job' : `${Ready} of ${Containers.length}`,
-    Failover?.Standby ? `${Failover.Standby}${Failover.Armed ? '' : ' (not ready)'}` : '-',
+    Failover?.Standby ? Failover.Standby + readinessText(Failover.Armed, Failover.Backlog) : '-',
   ])
   return table([['SERVICE', 'HOSTS', 'READY', 'STANDBY'], ...rows])
 }

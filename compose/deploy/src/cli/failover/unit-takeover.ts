@@ -2,6 +2,8 @@
 import { newestBackupTime, recoveryService } from 'registry/backup-reports'
 import type { Millis } from 'registry/model'
 import {
+  backlogText,
+  currentBacklog,
   dataUnit,
   fewHostsReason,
   lossText,
@@ -256,10 +258,11 @@ async function describeHandover(
   hosts: readonly Host[],
 ): Promise<DataStep> {
   const knowing = await recovery.knowingMirrors()
+  const backlog = currentBacklog(ownership)
   if (service === dataUnit && hosts.every((host) => knowing.includes(host)))
     return {
       source: 'mirror',
-      step: `Update the mirror on ${ownership.standby}. Then stop ${listOf(members)}, and send the last changes.`,
+      step: `Update the mirror on ${ownership.standby}${backlog ? ` (${backlogText(backlog)})` : ''}. Then stop ${listOf(members)}, and send the last changes.`,
     }
   const start = ownership.members ? 'Copy most of the data. Then stop' : 'Stop'
   return { source: 'backup', step: `${start} ${listOf(members)}, and make a last backup.` }

@@ -1,6 +1,6 @@
 /** Gives units another standby. A unit is unprotected from the change until its new standby has the data. */
 import type { Millis } from 'registry/model'
-import { awaitsFirstData, currentMirror, fewHostsReason, stoppedReason } from 'registry/ownership'
+import { awaitsFirstData, currentBacklog, currentMirror, fewHostsReason, stoppedReason } from 'registry/ownership'
 import { messageOf, Refusal } from '../../model/errors.ts'
 import { unitTitle } from '../../model/failover/failover-records.ts'
 import type { Resources } from '../../resources/resources.ts'
@@ -12,7 +12,7 @@ import { beginDeployment } from '../projects/deployment.ts'
 export type StandbyTargets = ReadonlyMap<string, string>
 
 const pollInterval: Millis = 1000
-/** The time for the first copy of the data does not count. */
+/** The time for the first copy of the data, or for another long round, does not count. */
 const armingTimeout: Millis = 120_000
 
 /** @throws Refusal if a host cannot stand by. The units then get their former standbys again. */
@@ -64,7 +64,8 @@ export async function untilStandbyReady({ registry, clock }: Resources, project:
     const { ownership } = await inRegistry(() => readOwnership(registry, project, unit))
     if (!ownership || ownership.isArmed || [fewHostsReason, stoppedReason].includes(ownership.reason)) return
     const { members = [unit], standby, reason } = ownership
-    if (awaitsFirstData(ownership) && !currentMirror(ownership)?.problem) progressAt = clock.now()
+    const awaitsData = awaitsFirstData(ownership) || currentBacklog(ownership) !== undefined
+    if (awaitsData && !currentMirror(ownership)?.problem) progressAt = clock.now()
     if (clock.now() - progressAt >= armingTimeout)
       throw new Refusal(
         `${standby} is not ready to take ${unitTitle(members)} of project ${project} over${reason && `: ${reason}`}. See "docker rollcall status".`,
