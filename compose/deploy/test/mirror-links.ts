@@ -7,6 +7,10 @@ export class MirrorLinks {
   sentBytes = 0
   /** The connections break when the owners have sent this much. */
   byteLimit = Infinity
+  /** An owner waits while this many of its bytes are under way. A broken connection loses those bytes. */
+  window = Infinity
+  /** Runs before these bytes of an owner arrive. */
+  onSend: (bytes: number) => void = () => {}
   readonly #listeners = new Map<string, (socket: Duplex) => void>()
   readonly #links = new Set<{ addresses: string[]; end(): void }>()
 
@@ -37,9 +41,11 @@ export class MirrorLinks {
     for (const stream of streams) stream.on('error', () => {}).on('close', link.end)
     near.on('data', (chunk) => {
       this.sentBytes += chunk.length
-      if (this.sentBytes > this.byteLimit) link.end()
-      else far.write(chunk)
+      this.onSend(chunk.length)
+      if (this.sentBytes > this.byteLimit) return link.end()
+      if (!far.write(chunk) && far.writableLength > this.window) near.pause()
     })
+    far.on('drain', () => near.resume())
     far.on('data', (chunk) => near.write(chunk))
     this.#links.add(link)
     const accept = this.#listeners.get(address)

@@ -1,5 +1,9 @@
-/** The real sender and the real standby of one unit, on two directories. The unit has one container, and the standby has no backups. */
+/**
+ * The real sender and the real standby of one unit, on two directories. The unit has one container. The owner makes the copies for backups,
+ * but uploads nothing, so the standby has no backups.
+ */
 import fs from 'node:fs'
+import { basename } from 'node:path'
 import type { Millis } from 'registry/model'
 import type { HostDataModes } from '../../src/model/data-modes.ts'
 import type { StandbyBackups } from '../../src/recovery/backups/standby-backups.ts'
@@ -8,8 +12,10 @@ import type { Freezer } from '../../src/recovery/freezer.ts'
 import { MirrorRecords } from '../../src/recovery/mirror/mirror-records.ts'
 import { MirrorSender, type RoundOutcome, type RoundRequest } from '../../src/recovery/mirror/mirror-sender.ts'
 import { StandbyData, type StandbyState } from '../../src/recovery/mirror/standby-data.ts'
-import type { PlanWithData } from '../../src/recovery/mirror/unit-parts.ts'
+import { type PlanWithData, type UnitPart, unitPartsOf } from '../../src/recovery/mirror/unit-parts.ts'
 import { RecoveryFiles } from '../../src/recovery/recovery-files.ts'
+import { type StagedSource, Stagings } from '../../src/recovery/staging.ts'
+import { writersOf } from '../../src/recovery/writers.ts'
 import { MirrorLinks } from '../mirror-links.ts'
 import { type FileOperation, outsideOfProcesses, WatchedProcess } from './watched-process.ts'
 
@@ -37,6 +43,14 @@ export class MirrorHost {
   }
 }
 
+/** What restic would read. */
+export interface BackupCopy {
+  at: Millis
+  /** @param path as the container mounts it */
+  placeOf(path: string): string
+  release(): Promise<void>
+}
+
 export class MirrorPair {
   readonly owner: MirrorHost
   readonly standby: MirrorHost
@@ -44,6 +58,8 @@ export class MirrorPair {
   plan: PlanWithData
   /** The clocks of both hosts. */
   time: Millis = 0
+  /** When the sender has last returned. The `age` of a round counts until then. */
+  answeredAt: Millis = 0
   /** The epoch of the ownership that the standby knows. */
   epoch = 1
   isFrozen = false
@@ -58,6 +74,7 @@ export class MirrorPair {
   #plans = 1
   #sender: MirrorSender
   #data: StandbyData
+  #stagings: Stagings | undefined
 
   /** @param paths the hosts' paths that the container mounts */
   constructor(base: string, paths: readonly string[]) {
@@ -85,8 +102,28 @@ export class MirrorPair {
     const outcome = await this.owner.process.run(() =>
       this.#sender.send({ plan: this.plan, epoch: 1, swaps: 0, standby, mayCheck: false, ...request }),
     )
+    this.answeredAt = this.time
     await this.#data.settled()
     return outcome
+  }
+
+  /** The owner keeps the copy for its next backup, unless its process is replaced. */
+  backUp(): Promise<BackupCopy> {
+    const context = this.#contextOf(this.owner)
+    return this.owner.process.run(async () => {
+      if (this.#stagings === undefined) {
+        this.#stagings = new Stagings(context, this.#newFreezer())
+        await this.#stagings.start()
+      }
+      const sources = (await unitPartsOf(context, this.plan, [])).all.map(sourceOf)
+      const items = sources.map(({ item }) => item)
+      const writers = await writersOf(context, items).find()
+      const backup = await this.#stagings.stage({ project: 'shop', sources, excluded: [], writers, limit: 10_000 })
+      const { cwd } = backup.view('shop.db', sources, {})
+      const placeOf = (path: string): string =>
+        `${cwd}/${items.find(({ source }) => source === path)?.name}/${basename(path)}`
+      return { at: backup.at, placeOf, release: backup.release }
+    })
   }
 
   async standBy(): Promise<StandbyState> {
@@ -135,8 +172,10 @@ export class MirrorPair {
     const { watcher } = host.process
     host.process = new WatchedProcess()
     host.watch(watcher)
-    if (host === this.owner) this.#sender = this.#newSender()
-    else this.#data = this.#newData()
+    if (host === this.owner) {
+      this.#sender = this.#newSender()
+      this.#stagings = undefined
+    } else this.#data = this.#newData()
   }
 
   async close(): Promise<void> {
@@ -147,6 +186,10 @@ export class MirrorPair {
   }
 
   #newSender(): MirrorSender {
+    return new MirrorSender(this.#contextOf(this.owner), this.#newFreezer(), 'shop')
+  }
+
+  #newFreezer(): Freezer {
     const whileFrozen: Freezer['whileFrozen'] = async (_, work) => {
       this.pauses++
       outsideOfProcesses(() => this.onPause('begins'))
@@ -159,12 +202,13 @@ export class MirrorPair {
         outsideOfProcesses(() => this.onPause('has ended'))
       }
     }
-    return new MirrorSender(this.#contextOf(this.owner), { whileFrozen } as Freezer, 'shop')
+    return { whileFrozen } as Freezer
   }
 
   #newData(): StandbyData {
     const backups: Partial<StandbyBackups> = {
       newest: async () => undefined,
+      lastArrival: () => 0,
       restore: () => Promise.reject(new Error('the standby has neither a mirror nor a backup')),
     }
     return new StandbyData(this.#contextOf(this.standby), backups as StandbyBackups)
@@ -197,6 +241,11 @@ export class MirrorPair {
     }
     return context as RecoveryContext
   }
+}
+
+function sourceOf({ item, job }: UnitPart): StagedSource {
+  if (item.mode === 'write-once') return { item, mode: 'linked', job }
+  return { item, mode: item.mode === 'disposable' ? 'empty' : 'frozen' }
 }
 
 function planOf(paths: readonly string[]): PlanWithData {
