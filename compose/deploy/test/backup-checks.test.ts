@@ -1,11 +1,14 @@
-/** The daily check of the backups' kept copy. A stale block is planted in the copy, with the times that a pass would have left. */
+/** The daily checks of backups. `slow/direct-readings.test.ts` has the real restic. */
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import fs from 'node:fs'
+import { basename } from 'node:path'
+import { mock } from 'node:test'
 import { assertMentions } from '../../../test/mentions.ts'
 import { until } from '../../../test/until.ts'
 import { hasReliableTimes } from '../src/recovery/data-items.ts'
 import { put, read } from './file-site.ts'
+import { ProjectBench } from './project-bench.ts'
 import { StagingSite } from './staging-site.ts'
 
 const hour = 3_600_000
@@ -26,6 +29,7 @@ describe('the daily check of a kept copy', () => {
     await release()
   }
 
+  /** Leaves the times that a pass would have left. */
   function plantStaleBlock(): void {
     fs.writeFileSync(`${copy}/table`, 'old', { flag: 'r+' })
     execFileSync('touch', ['--reference', `${site.root}/srv/data/table`, `${copy}/table`])
@@ -85,5 +89,32 @@ describe('the daily check of a kept copy', () => {
     await backUp()
     assert.deepEqual(read(copy), read(`${site.root}/srv/data`))
     assert.deepEqual(logs, [])
+  })
+})
+
+describe('the daily check of write-once data', () => {
+  let bench: ProjectBench
+  beforeEach(() => {
+    bench = new ProjectBench()
+  })
+  afterEach(() => bench.close())
+
+  it('lets restic read all files in the first backup and a day later, but never those of a copy', async () => {
+    bench.settings = { data: { uploads: 'write-once' } }
+    await bench.apply({
+      db: { host: 'host2', backup: '5m', volumes: ['rows:/rows'] },
+      web: { host: 'host2', backup: '5m', volumes: ['uploads:/uploads'] },
+    })
+    const upload = mock.method(bench.restic, 'upload')
+    async function fullyReadRepositories(): Promise<string[]> {
+      upload.mock.resetCalls()
+      await bench.expect('backup now shop')
+      const calls = upload.mock.calls.map((call) => call.arguments)
+      return calls.flatMap(([{ url }, { readsAll }]) => (readsAll ? basename(url) : []))
+    }
+    assert.deepEqual(await fullyReadRepositories(), ['shop.web'])
+    assert.deepEqual(await fullyReadRepositories(), [])
+    bench.time += 24 * hour
+    assert.deepEqual(await fullyReadRepositories(), ['shop.web'])
   })
 })

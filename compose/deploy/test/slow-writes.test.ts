@@ -4,6 +4,8 @@ import { execFileSync, spawnSync } from 'node:child_process'
 import fs from 'node:fs'
 import { join } from 'node:path'
 import { EarlyCopies } from '../src/helper/moves/early-copies.ts'
+import { DirectReadings } from '../src/recovery/backups/direct-readings.ts'
+import { TaskHistory } from '../src/recovery/backups/task-history.ts'
 import type { RecoveryContext } from '../src/recovery/context.ts'
 import { put } from './file-site.ts'
 import { LoopDisk } from './mirrors/loop-disk.ts'
@@ -70,6 +72,16 @@ for (const fileSystem of ['ext4', 'xfs'] as const)
         const { path, release } = await site.upload()
         assert.equal(newPagesIn(`${path}/table`), writtenPages[kind])
         await release()
+      })
+
+      it(`has ended before restic reads the file directly, if it is ${kind}`, async () => {
+        writer = new SlowWriter(root, table, kind)
+        const site = new StagingSite(root)
+        site.context.engine = engineWith(writer)
+        const readings = new DirectReadings(site.context, new TaskHistory(site.context))
+        const direct = [{ item: site.source('data').item, top: `${root}/srv/data`, excluded: [] }]
+        const upload = async (): Promise<void> => assert.equal(newPagesIn(table), writtenPages[kind])
+        await writer.during(() => readings.around({ repositoryKey: 'shop.db', interval: 60_000 }, direct, upload))
       })
 
       it(`has ended before a move copies the file early, if it is ${kind}`, async () => {

@@ -13,6 +13,7 @@ import type { Upload } from './restic.ts'
 import { foreignEntries } from './trees/foreign-entries.ts'
 
 export interface View extends Pick<Upload, 'cwd' | 'paths' | 'excluded' | 'isLive'> {
+  direct: DirectItem[]
   /** Fails with the cause if the view no longer leads to the data of its backup. */
   requireIntact(): Promise<void>
 }
@@ -26,6 +27,13 @@ export interface ViewedItem {
   omitted?: readonly string[] | undefined
   /** Fails if a change of the original would damage the backup. */
   requireUnchanged?(): Promise<void>
+}
+
+/** An item whose own files restic reads, in the original or through hard links. The paths are in this container. */
+export interface DirectItem {
+  item: DataItem
+  top: string
+  excluded: readonly string[]
 }
 
 export class BackupViews {
@@ -49,7 +57,14 @@ export class BackupViews {
     const requireIntact = async (): Promise<void> => {
       for (const check of checks) await check()
     }
-    const view: View = { cwd: this.createDirectory(repository), paths: [], excluded: [], isLive: false, requireIntact }
+    const view: View = {
+      cwd: this.createDirectory(repository),
+      paths: [],
+      excluded: [],
+      isLive: false,
+      direct: [],
+      requireIntact,
+    }
     for (const each of items) this.#link(view, each)
     for (const [path, text] of Object.entries(files)) {
       fs.mkdirSync(posix.dirname(`${view.cwd}/${path}`), { recursive: true, mode: 0o700 })
@@ -94,6 +109,8 @@ export class BackupViews {
     fs.symlinkSync(posix.dirname(copy ?? original), `${view.cwd}/${item.name}`)
     view.paths.push(path)
     view.isLive ||= copy === undefined
+    if (copy === undefined || item.mode === 'write-once')
+      view.direct.push({ item, top: copy ?? original, excluded: this.#excluded })
     // restic compares these patterns before it touches a file.
     const literal = (rest: string): string => `${view.cwd}/${path}${rest}`.replace(/[*?[\]\\]/g, '\\$&')
     const points = this.#excluded.filter((point) => isWithin(point, original))

@@ -29,6 +29,8 @@ export interface Upload {
   tags: string[]
   /** Whether the service changes the files meanwhile. Files may then vanish. */
   isLive: boolean
+  /** Whether to read even the files whose stamps are those of the previous snapshot. */
+  readsAll?: boolean
   /** Ends the upload, which rejects with the signal's reason. */
   signal?: AbortSignal | undefined
 }
@@ -129,8 +131,9 @@ export class ResticProgram implements Restic {
   }
 
   async upload(repository: Repository, upload: Upload): Promise<void> {
-    const { cwd, paths, excluded, at, host, tags, isLive, signal } = upload
+    const { cwd, paths, excluded, at, host, tags, isLive, readsAll, signal } = upload
     const args = [
+      ...(readsAll ? ['--force'] : []),
       `--host=${host}`,
       `--time=${new Date(at).toISOString().slice(0, 19).replace('T', ' ')}`,
       ...tags.map((tag) => `--tag=${tag}`),

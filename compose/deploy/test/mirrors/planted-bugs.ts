@@ -20,8 +20,8 @@ export const mirrorBugs: Record<string, PlantedBug> = {
   },
   'a pass trusts a stamp without a flush': {
     file: 'recovery/trees/settled-stamps.ts',
-    find: 'await flush(top, files)',
-    replace: 'files',
+    find: 'await flush(top, ended)',
+    replace: 'ended',
   },
   'a split hard link stays shared': {
     file: 'recovery/trees/tree-pass.ts',

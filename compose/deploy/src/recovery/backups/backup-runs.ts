@@ -12,6 +12,7 @@ import { NoRoomForCopy, type Stagings } from '../staging.ts'
 import { uploadNotices } from './backup-notices.ts'
 import type { BackupRanking } from './backup-ranking.ts'
 import type { UploadTask } from './backup-tasks.ts'
+import { DirectReadings } from './direct-readings.ts'
 import { copyMoment, type MomentCopy, type ServiceCopy } from './moment-copy.ts'
 import type { TaskHistory } from './task-history.ts'
 import { uploadView } from './view-upload.ts'
@@ -55,6 +56,7 @@ export class BackupRuns {
   readonly #history: TaskHistory
   readonly #ranking: BackupRanking
   readonly #stagings: Stagings
+  readonly #directReadings: DirectReadings
   readonly #queues = new SerialQueues()
   readonly #pending = new Set<PendingUpload>()
   /** The runs that hold a copy, with the promise of its release. */
@@ -67,6 +69,7 @@ export class BackupRuns {
     this.#history = history
     this.#ranking = ranking
     this.#stagings = stagings
+    this.#directReadings = new DirectReadings(context, history)
   }
 
   isPending({ repositoryKey }: UploadTask): boolean {
@@ -107,7 +110,11 @@ export class BackupRuns {
         if (copy instanceof Error) throw copy
         outcome.counter = copy.counter
         Object.assign(outcome, { at: copy.upload.at, bytes: copy.bytes, pause: copy.pause, skipped: copy.skipped })
-        await this.#queues.run(task.repositoryKey, () => this.#transfer(task, copy, cancellation.signal))
+        await this.#queues.run(task.repositoryKey, () =>
+          this.#directReadings.around(task, copy.upload.direct, (options) =>
+            this.#transfer(task, { ...copy, upload: { ...copy.upload, ...options } }, cancellation.signal),
+          ),
+        )
         this.#ranking.requireFirst(task, copy, first)
         this.#recordSuccess(task, copy, startedAt, separation)
         outcome.failures[task.target] = ''

@@ -3,8 +3,11 @@ import type { Millis } from 'registry/model'
 
 const day: Millis = 86_400_000
 
-/** Whether the next backup would be too late. @param age the time since the last check; negative if the clock was set back */
-export const isCheckDue = (age: Millis, interval: Millis): boolean => age < 0 || age + interval > day
+/**
+ * Whether the next backup would be too late. With rare backups, a backup on request is still no check within half a day of the last check.
+ * @param age the time since the last check; negative if the clock was set back
+ */
+export const isCheckDue = (age: Millis, interval: Millis): boolean => age < 0 || age + Math.min(interval, day / 2) > day
 
 /** For one kept copy. Expects the next backup after the same interval as this backup. */
 export class CheckSchedule {

@@ -5,6 +5,7 @@ import type { Millis } from 'registry/model'
 import type { HostDataModes } from '../../model/data-modes.ts'
 import { messageOf } from '../../model/errors.ts'
 import type { RecoveryContext } from '../context.ts'
+import type { DirectReading } from './direct-readings.ts'
 
 /** Field names are stored; never rename them. */
 export interface TaskState {
@@ -44,6 +45,8 @@ export interface TaskState {
   notices?: BackupNotice[]
   /** The modes with which the last successful upload was made. */
   dataModes?: HostDataModes | undefined
+  /** Set if restic reads some data directly or through hard links. */
+  directReading?: DirectReading | undefined
 }
 
 const file = 'history.json'

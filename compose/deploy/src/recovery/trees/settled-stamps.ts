@@ -17,12 +17,13 @@ import { toBytes } from '../../helper/protocol.ts'
 import { flushFileSystem, separateFlushesMax } from '../programs.ts'
 import type { Writers } from '../writers.ts'
 import { findDirectWrites } from './direct-writes.ts'
+import { type TreeExtent, visitFilesInSlices } from './file-slices.ts'
 import { isFile, type ListedEntry, type Listing, listedEntryOf, openFile } from './tree.ts'
-import { type FoundEntry, type WalkSettings, walkTree } from './walk.ts'
+import type { FoundEntry } from './walk.ts'
 
 export type IsSettled = (entry: Pick<ListedEntry, 'changedAt'>) => boolean
 
-interface TreeSettling extends Pick<WalkSettings, 'top' | 'excluded' | 'selection'> {
+interface TreeSettling extends TreeExtent {
   writers: Writers
   /** Whether the stamp of this file was settled earlier. */
   isKnown(found: FoundEntry): boolean
@@ -31,8 +32,7 @@ interface TreeSettling extends Pick<WalkSettings, 'top' | 'excluded' | 'selectio
 }
 
 /** Some file systems round their times. */
-const timeSlack: Millis = 2000
-const sliceSize = 2000
+export const timeSlack: Millis = 2000
 
 /** Settles the quiet entries among these entries. No other entry is settled. Never call this during a pause. */
 export async function settleListed(
@@ -42,8 +42,10 @@ export async function settleListed(
 ): Promise<(listed: ListedEntry) => boolean> {
   const isQuiet = quietUntilNow()
   const quiet = entries.filter(isQuiet)
-  const files = await withoutPendingWrites(top, quiet.filter(isFile), writers)
-  const flushed = await flush(top, files)
+  const files = quiet.filter(isFile)
+  const outcomes = await awaitWritesOf(top, files, writers)
+  const ended = files.filter((_file, at) => outcomes[at] === 'ended')
+  const flushed = await flush(top, ended)
   const settled = new Set([...quiet.filter((listed) => !isFile(listed)), ...flushed])
   return (listed) => settled.has(listed) && isQuiet(listed)
 }
@@ -52,25 +54,15 @@ export async function settleListed(
  * Settles the quiet files of a whole tree, in slices. Never call this during a pause.
  * @returns whether an entry was quiet. A file must also be known, or have been passed to `onSettled`
  */
-export async function settleTree(settling: TreeSettling): Promise<IsSettled> {
-  const { top, excluded, selection, writers, isKnown, onSettled } = settling
+export async function settleTree({ writers, isKnown, onSettled, ...extent }: TreeSettling): Promise<IsSettled> {
   const isQuiet = quietUntilNow()
-  const slice = new Map<ListedEntry, FoundEntry>()
-  const endSlice = async (): Promise<void> => {
-    for (const listed of await withoutPendingWrites(top, [...slice.keys()], writers))
-      onSettled(slice.get(listed) as FoundEntry)
-    slice.clear()
-  }
-  const visit = (found: FoundEntry): Promise<void> | undefined => {
-    if (!found.stats.isFile() || isKnown(found)) return undefined
-    const listed = listedEntryOf(found)
-    if (isQuiet(listed)) slice.set(listed, found)
-    return slice.size >= sliceSize ? endSlice() : undefined
-  }
-  const walk = { top, excluded, selection, isStrict: false, signal: undefined }
-  await walkTree(walk, { directory: (_found, visitEntries) => visitEntries(), other: visit })
-  await endSlice()
-  await flushFileSystem(top)
+  const isWanted = (found: FoundEntry): boolean =>
+    isQuiet({ changedAt: Number(found.stats.ctimeMs) }) && !isKnown(found)
+  await visitFilesInSlices(extent, isWanted, async (slice) => {
+    const outcomes = await awaitWritesOf(extent.top, slice.map(listedEntryOf), writers)
+    for (const [at, found] of slice.entries()) if (outcomes[at] === 'ended') onSettled(found)
+  })
+  await flushFileSystem(extent.top)
   return isQuiet
 }
 
@@ -92,12 +84,6 @@ export async function awaitWritesOf(top: string, files: Listing, writers: Writer
   return awaitWrites(
     files.map((file) => ({ path: toBytes(top) + file.paths[0], inode: file.inode, isDirect: mayWriteDirectly(file) })),
   )
-}
-
-/** @returns the files whose earlier writes have certainly ended */
-async function withoutPendingWrites(top: string, files: Listing, writers: Writers): Promise<Listing> {
-  const outcomes = await awaitWritesOf(top, files, writers)
-  return files.filter((_file, at) => outcomes[at] === 'ended')
 }
 
 /** Leaves other files alone, unless the list is long. @returns the files that still exist */

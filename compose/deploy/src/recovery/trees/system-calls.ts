@@ -10,9 +10,10 @@ import { runProgram } from '../programs.ts'
  * - `read` returns the attributes, or `gone` unless the path has this inode.
  * - `write` replaces the attributes, and sets the time. `offer` does the same, but leaves out each attribute that the file system refuses.
  * - `ranges` returns `START END …` for the parts of a file that are no holes.
+ * - `touch` gives the file with this inode a new ctime and atime, if the file allows that. The mtime stays.
  */
 export type SystemCall =
-  | [name: 'read', path: string, inode: string]
+  | [name: 'read' | 'touch', path: string, inode: string]
   | [name: 'write' | 'offer', path: string, seconds: string, nanoseconds: string, attributes: string]
   | [name: 'node', path: string, mode: number, device: string]
   | [name: 'hole', path: string, position: number, length: number]
@@ -27,7 +28,7 @@ const callNumbers: Partial<Record<NodeJS.Architecture, number[]>> = {
 /** The skipped attributes belong to the host or to its file system. XFS shows root each ACL a second time, in its own format. */
 const program = String.raw`
 my ($llistxattr, $lgetxattr, $lsetxattr, $lremovexattr, $utimensat, $mknodat, $fallocate) = map { $_ + 0 } @ARGV;
-my ($AT_FDCWD, $AT_SYMLINK_NOFOLLOW, $UTIME_OMIT, $PUNCH_HOLE, $SEEK_DATA, $SEEK_HOLE) = (-100, 256, 2**30 - 2, 3, 3, 4);
+my ($AT_FDCWD, $AT_SYMLINK_NOFOLLOW, $UTIME_NOW, $UTIME_OMIT, $PUNCH_HOLE, $SEEK_DATA, $SEEK_HOLE) = (-100, 256, 2**30 - 1, 2**30 - 2, 3, 3, 4);
 my ($ENXIO, $EOPNOTSUPP) = (6, 95);
 my $buffer = "\0" x 65536;
 my ($path, $isOffer);
@@ -59,6 +60,11 @@ my %calls = (
     }
     my $times = pack 'q4', 0, $UTIME_OMIT, $_[0], $_[1];
     syscall($utimensat, $AT_FDCWD, $path, $times, $AT_SYMLINK_NOFOLLOW) == 0 or fail('set the time of');
+    return '';
+  },
+  touch => sub {
+    my $times = pack 'q4', 0, $UTIME_NOW, 0, $UTIME_OMIT;
+    syscall($utimensat, $AT_FDCWD, $path, $times, $AT_SYMLINK_NOFOLLOW) if (lstat $path)[1] eq $_[0];
     return '';
   },
   node => sub {
