@@ -8,7 +8,7 @@ import { pathOnHost } from '../model/host-paths.ts'
 import { isAnonymousVolume } from '../model/observed-record.ts'
 import type { RecoveryContext } from './context.ts'
 import type { DataItem } from './data-items.ts'
-import { holdsDatabase } from './database-search.ts'
+import { holdsDatabase } from './databases/database-search.ts'
 
 export interface MountCost {
   item: DataItem

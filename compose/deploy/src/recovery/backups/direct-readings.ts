@@ -8,7 +8,6 @@
  */
 import type { Millis } from 'registry/model'
 import { toBytes } from '../../helper/protocol.ts'
-import type { DirectItem } from '../backup-views.ts'
 import type { RecoveryContext } from '../context.ts'
 import { flushFileSystem } from '../programs.ts'
 import { visitFilesInSlices } from '../trees/file-slices.ts'
@@ -17,6 +16,7 @@ import { type SystemCall, systemCalls } from '../trees/system-calls.ts'
 import { type ListedEntry, listedEntryOf } from '../trees/tree.ts'
 import { writersOf } from '../writers.ts'
 import type { UploadTask } from './backup-tasks.ts'
+import type { DirectItem } from './backup-views.ts'
 import { isCheckDue } from './check-schedule.ts'
 import type { TaskHistory } from './task-history.ts'
 

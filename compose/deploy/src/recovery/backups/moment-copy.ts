@@ -14,12 +14,12 @@ import { plannedMounts, unitNameOf } from '../../model/failover/failover-plan.ts
 import { union } from '../../model/lists.ts'
 import { storedFormat } from '../../model/stored-json.ts'
 import { manifestsFile, manifestsTextOf } from '../backed-up-manifests.ts'
-import type { View } from '../backup-views.ts'
 import type { RecoveryContext } from '../context.ts'
 import { containersOfService, type DataItem, dataItemsOf, rootOwnerOf } from '../data-items.ts'
 import type { Upload } from '../restic.ts'
 import type { StagedBackup, StagedSource, Stagings } from '../staging.ts'
 import { writersOf } from '../writers.ts'
+import type { View } from './backup-views.ts'
 import { describeService, type ServiceDescription } from './container-descriptions.ts'
 import { dataIdentityOf } from './data-identities.ts'
 

@@ -4,9 +4,9 @@
  */
 import { setTimeout as pause } from 'node:timers/promises'
 import type { Millis } from 'registry/model'
-import type { View } from '../backup-views.ts'
 import type { Repository, Restic, Upload } from '../restic.ts'
 import { onFailure } from '../restic-process.ts'
+import type { View } from './backup-views.ts'
 
 const attemptsMax = 3
 const checkIntervalMin: Millis = 100

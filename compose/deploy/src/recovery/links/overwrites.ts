@@ -7,7 +7,7 @@
 import fs, { type BigIntStats } from 'node:fs'
 import { crc32 } from 'node:zlib'
 import type { Millis } from 'registry/model'
-import { readFound } from '../sqlite-headers.ts'
+import { readFound } from '../databases/sqlite-headers.ts'
 import { quietUntilNow } from '../trees/settled-stamps.ts'
 import type { FoundEntry } from '../trees/walk.ts'
 

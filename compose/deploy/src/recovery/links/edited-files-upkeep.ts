@@ -1,10 +1,10 @@
 /** Removes a list of `EditedFiles` when its data has left this host, or when no plan marks that data as write-once. */
-import { MountTable } from '../helper/files/mount-table.ts'
-import { untouchedPlaceOf } from '../helper/moves/survey.ts'
-import { deviceOf } from '../model/data-places.ts'
-import { union } from '../model/lists.ts'
-import type { RecoveryContext } from './context.ts'
-import { listedDataPaths, removeEditedFiles } from './edited-files.ts'
+import { MountTable } from '../../helper/files/mount-table.ts'
+import { untouchedPlaceOf } from '../../helper/moves/survey.ts'
+import { deviceOf } from '../../model/data-places.ts'
+import { union } from '../../model/lists.ts'
+import type { RecoveryContext } from '../context.ts'
+import { listedDataPaths, removeEditedFiles } from '../edited-files.ts'
 
 /** Fails without a change while a plan is damaged. */
 export async function trimEditedFiles(context: RecoveryContext): Promise<void> {

@@ -1,9 +1,9 @@
 /** The copy of disposable data: the directory with its owner, mode and attributes, and without its entries. */
 import fs from 'node:fs'
 import { posix } from 'node:path'
-import { toBytes } from '../helper/protocol.ts'
-import { setMetadata } from './directory-metadata.ts'
-import { listedEntryOf, readAttributes } from './trees/tree.ts'
+import { toBytes } from '../../helper/protocol.ts'
+import { setMetadata } from '../directory-metadata.ts'
+import { listedEntryOf, readAttributes } from '../trees/tree.ts'
 
 /**
  * The user may delete the original at any time. The copy is then a directory as Docker would create it.

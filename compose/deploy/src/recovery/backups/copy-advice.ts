@@ -1,11 +1,11 @@
 /** What a user can do about the copies of a backup that need too much time or room. Searches the data, so never call this during a pause. */
 import { formatDuration } from 'registry/duration'
 import type { Millis } from 'registry/model'
-import type { RecoveryContext } from './context.ts'
-import { crowdedMountOf, writeOnceRemedyOf } from './crowded-mounts.ts'
-import { holdsDatabase } from './database-search.ts'
-import type { KeptCopy } from './kept-copies.ts'
-import type { StagedWriteOnce } from './links/staged-write-once.ts'
+import type { RecoveryContext } from '../context.ts'
+import { crowdedMountOf, writeOnceRemedyOf } from '../crowded-mounts.ts'
+import { holdsDatabase } from '../databases/database-search.ts'
+import type { KeptCopy } from '../kept-copies.ts'
+import type { StagedWriteOnce } from '../links/staged-write-once.ts'
 
 export class CopyAdvice {
   readonly #context: RecoveryContext

@@ -1,11 +1,11 @@
 /** Tells whether a mount holds a database, for which no advice may suggest `write-once`. */
-import { MountTable } from '../helper/files/mount-table.ts'
-import { nameOf } from '../helper/protocol.ts'
-import { SerialQueues } from '../model/serial-queues.ts'
-import type { RecoveryContext } from './context.ts'
-import type { DataItem } from './data-items.ts'
+import { MountTable } from '../../helper/files/mount-table.ts'
+import { nameOf } from '../../helper/protocol.ts'
+import { SerialQueues } from '../../model/serial-queues.ts'
+import type { RecoveryContext } from '../context.ts'
+import type { DataItem } from '../data-items.ts'
+import { type FoundEntry, type VisitEntries, walkTree } from '../trees/walk.ts'
 import { SqliteHeaders } from './sqlite-headers.ts'
-import { type FoundEntry, type VisitEntries, walkTree } from './trees/walk.ts'
 
 const databaseTargets = /postgres|pgdata|mysql|mariadb|mongo|clickhouse|elasticsearch|opensearch|influx|cassandra/i
 /** Files of PostgreSQL, InnoDB, MongoDB, and LevelDB or RocksDB. */

@@ -1,11 +1,11 @@
 /** Recognizes SQLite databases during repeated walks over one tree. Reads the header of another file again only after a change. */
 import fs from 'node:fs'
-import { toBytes } from '../helper/protocol.ts'
-import { isSqlite } from './edited-files.ts'
-import { Fingerprints, fingerprintOf } from './fingerprints.ts'
-import { quietUntilNow } from './trees/settled-stamps.ts'
-import { inodeOf, openFile } from './trees/tree.ts'
-import type { FoundEntry } from './trees/walk.ts'
+import { toBytes } from '../../helper/protocol.ts'
+import { isSqlite } from '../edited-files.ts'
+import { Fingerprints, fingerprintOf } from '../fingerprints.ts'
+import { quietUntilNow } from '../trees/settled-stamps.ts'
+import { inodeOf, openFile } from '../trees/tree.ts'
+import type { FoundEntry } from '../trees/walk.ts'
 
 /** A database consists of whole pages. */
 const pageSizeMin = 512n

@@ -4,13 +4,13 @@
  */
 import fs from 'node:fs'
 import { posix } from 'node:path'
-import { isWithin } from '../helper/protocol.ts'
-import { messageOf } from '../model/errors.ts'
-import type { RecoveryContext } from './context.ts'
-import type { DataItem } from './data-items.ts'
-import { removePaths } from './programs.ts'
-import type { Upload } from './restic.ts'
-import { foreignEntries } from './trees/foreign-entries.ts'
+import { isWithin } from '../../helper/protocol.ts'
+import { messageOf } from '../../model/errors.ts'
+import type { RecoveryContext } from '../context.ts'
+import type { DataItem } from '../data-items.ts'
+import { removePaths } from '../programs.ts'
+import type { Upload } from '../restic.ts'
+import { foreignEntries } from '../trees/foreign-entries.ts'
 
 export interface View extends Pick<Upload, 'cwd' | 'paths' | 'excluded' | 'isLive'> {
   direct: DirectItem[]
