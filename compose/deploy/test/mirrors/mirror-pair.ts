@@ -118,7 +118,9 @@ export class MirrorPair {
       const sources = (await unitPartsOf(context, this.plan, [])).all.map(sourceOf)
       const items = sources.map(({ item }) => item)
       const writers = await writersOf(context, items).find()
-      const backup = await this.#stagings.stage({ project: 'shop', sources, excluded: [], writers, limit: 10_000 })
+      const editors = new Map(items.map(({ place }) => [place.path, writers]))
+      const request = { project: 'shop', sources, excluded: [], writers, editors, limit: 10_000 }
+      const backup = await this.#stagings.stage(request)
       const { cwd } = backup.view('shop.db', sources, {})
       const placeOf = (path: string): string =>
         `${cwd}/${items.find(({ source }) => source === path)?.name}/${basename(path)}`
