@@ -71,7 +71,7 @@ export const oldestAllowedData = ({ lossLimit, epoch }: Ownership): Millis =>
   lossLimit?.epoch === epoch ? lossLimit.notBefore : 0
 
 /** A mirror is in place at once, while a backup takes time and room, and may turn out to be damaged. */
-const backupLeadMax: Millis = 120_000
+export const backupLeadMax: Millis = 120_000
 
 /** Whether a takeover tries a backup before a usable mirror. */
 export const outdatesMirror = (backupAt: Millis, mirrorAt: Millis): boolean => backupAt - mirrorAt > backupLeadMax

@@ -6,7 +6,7 @@ import type { Millis, NodeName } from '../../model.ts'
 import type { HostState } from '../cluster-state.ts'
 import { backupCoverage, hasUploads } from '../projects/backup-coverage.ts'
 import { isExposed, isServing, withoutUncopiedMounts } from '../projects/container-conditions.ts'
-import { mayRestoreBackup, mirrorLoss } from '../projects/mirror-loss.ts'
+import { mayRestoreBackup, mirrorLoss, unmeasuredMirrorLoss } from '../projects/mirror-loss.ts'
 import type { ProjectService } from '../projects/project-state.ts'
 import { type HostBackup, hasFutureDate, writtenData } from '../projects/service-backups.ts'
 import { splitData } from '../projects/service-faults.ts'
@@ -71,7 +71,8 @@ function takeover(service: ProjectService, standby: HostState, { host, members, 
   }
   if (parts.length === 0) return { ...recovery, DataLossSeconds: 0, Text: `will restart on ${name}` }
   if (backupLoss === Infinity) return uncertain(`the standby ${name} may lack a usable backup`)
-  return { ...recovery, DataLossSeconds: Math.ceil(backupLoss / 1000), Text: `${restart}, from the last backup` }
+  const lossMax = Math.max(backupLoss, unmeasuredMirrorLoss(service.ownership, backupAt, now))
+  return { ...recovery, DataLossSeconds: Math.ceil(lossMax / 1000), Text: `${restart}, from the last backup` }
 }
 
 /** Infinite without a usable backup. @param reports of one service and target */

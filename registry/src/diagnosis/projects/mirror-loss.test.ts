@@ -60,6 +60,12 @@ describe('the possible loss of a unit with a mirror', () => {
       assert.deepEqual(lossOf(await blog(mirror)), { DataLossSeconds: 900 })
   })
 
+  it('allows for a mirror that is a little older than the backup, while the owner has measured no age', async () => {
+    const sites = await blog({ loss: 0 })
+    sites.backUp('host3', { interval: 15 * minute, at: now - 14 * minute })
+    assert.deepEqual(lossOf(sites), { DataLossSeconds: 960 })
+  })
+
   it('grows while the rounds fail', async () => {
     const sites = await blog({ problem: failingFor(minute) })
     assert.deepEqual(lossOf(sites), { DataLossSeconds: 95, FromMirror: true })

@@ -1,6 +1,12 @@
 /** The writes that a takeover from a unit's mirror may lose. The figure counts as in `Takeover.loss`, so that a takeover reports no more. */
 import { recoveryService } from '../../api/backup-reports.ts'
-import { currentMirror, type MirrorProblem, type Ownership, outdatesMirror } from '../../api/ownership.ts'
+import {
+  backupLeadMax,
+  currentMirror,
+  type MirrorProblem,
+  type Ownership,
+  outdatesMirror,
+} from '../../api/ownership.ts'
 import type { Millis } from '../../model.ts'
 import type { HostState } from '../cluster-state.ts'
 import { isPassingOn } from '../sites.ts'
@@ -30,6 +36,13 @@ export function mirrorLoss(
   const failedAt = Math.min(problem.since, now)
   return outdatesMirror(backupAt, failedAt) ? undefined : now - (failedAt - loss) + promise
 }
+
+/**
+ * A restarted owner knows no age until its first round, but the standby may still have a mirror, and prefers it to a slightly newer backup.
+ * @returns the most that such a mirror may lose; otherwise 0
+ */
+export const unmeasuredMirrorLoss = (ownership: Ownership | undefined, backupAt: Millis, now: Millis): Millis =>
+  ownership && currentMirror(ownership)?.loss === 0 ? now - backupAt + backupLeadMax : 0
 
 /** Whether a unit that usually starts from its mirror may have to restore a backup. @param backupAt as in `mirrorLoss` */
 export function mayRestoreBackup(ownership: Ownership | undefined, backupAt: Millis, now: Millis): boolean {

@@ -6,6 +6,7 @@ import fs from 'node:fs'
 import type { Millis } from 'registry/model'
 import { toBuffer } from '../../helper/protocol.ts'
 import { messageOf } from '../../model/errors.ts'
+import { union } from '../../model/lists.ts'
 import type { RecoveryContext } from '../context.ts'
 import type { ConfirmedData } from './confirmed-data.ts'
 import { readDescription, saveDescription } from './handover-description.ts'
@@ -118,7 +119,9 @@ export class OldDataProof {
     const hasOrdinaryDifference = differing.some(({ isOrdinary }) => isOrdinary)
     const proven = parts.filter((part) => !differing.includes(part) && !(part.isOrdinary && hasOrdinaryDifference))
     records.saveOldData({
-      unproven: records.oldData.unproven.filter((path) => !proven.some(({ oldCopy }) => oldCopy === path)),
+      unproven: union(records.oldData.unproven, Object.values(handover.oldCopies)).filter(
+        (path) => !proven.some(({ oldCopy }) => oldCopy === path),
+      ),
       lostWrites: [
         ...this.lostWrites.filter(({ index }) => index !== takeoverIndex),
         ...this.#report(differing, takeoverIndex),
