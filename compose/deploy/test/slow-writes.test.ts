@@ -7,6 +7,9 @@ import { EarlyCopies } from '../src/helper/moves/early-copies.ts'
 import { DirectReadings } from '../src/recovery/backups/direct-readings.ts'
 import { TaskHistory } from '../src/recovery/backups/task-history.ts'
 import type { RecoveryContext } from '../src/recovery/context.ts'
+import { findDirectWrites } from '../src/recovery/trees/direct-writes.ts'
+import { listTree } from '../src/recovery/trees/tree.ts'
+import { writersOf } from '../src/recovery/writers.ts'
 import { put } from './file-site.ts'
 import { LoopDisk } from './mirrors/loop-disk.ts'
 import { MirrorPair } from './mirrors/mirror-pair.ts'
@@ -45,6 +48,20 @@ for (const fileSystem of ['ext4', 'xfs'] as const)
       await writer.stop()
       await disk.unmount()
       fs.rmSync(base, { recursive: true })
+    })
+
+    it('is expected only for the file that the container has opened for direct writes', async () => {
+      put(root, { 'srv/data/upload': 'u'.repeat(pageSize) })
+      writer = new SlowWriter(root, table, 'asynchronous')
+      const site = new StagingSite(root)
+      site.context.engine = engineWith(writer)
+      await writer.untilWriting()
+      const mayWriteDirectly = await findDirectWrites(writersOf(site.context, [site.source('data').item]))
+      const files = (await listTree(`${root}/srv/data`)).filter(mayWriteDirectly)
+      assert.deepEqual(
+        files.flatMap(({ paths }) => paths),
+        ['/table'],
+      )
     })
 
     for (const kind of ['synchronous', 'asynchronous'] as const) {

@@ -4,6 +4,7 @@ import { once } from 'node:events'
 import fs from 'node:fs'
 import type { Readable, Writable } from 'node:stream'
 import { until } from '../../../../test/until.ts'
+import { timeSlack } from '../../src/recovery/trees/settled-stamps.ts'
 
 export type WriteKind = 'synchronous' | 'asynchronous'
 
@@ -41,10 +42,14 @@ export class SlowWriter {
     return this.#child.pid as number
   }
 
+  async untilWriting(): Promise<void> {
+    await until('the writes have begun', () => fs.statSync(this.#file, { bigint: true }).ctimeNs !== this.#changedAt)
+  }
+
   /** Runs the work while the writes are in flight. The disk becomes fast when the work has ended, or waits for the writes. */
   async during(work: () => Promise<unknown>): Promise<void> {
-    await until('the writes have begun', () => fs.statSync(this.#file, { bigint: true }).ctimeNs !== this.#changedAt)
-    await untilQuiet(this.#file)
+    await this.untilWriting()
+    await until('a pass takes the ctime for old', () => Date.now() - fs.statSync(this.#file).ctimeMs > timeSlack + 100)
     if (this.#hasEnded) throw new Error('the limit has not slowed the writes down')
     let isDone = false
     const working = work().finally(() => {
@@ -71,10 +76,6 @@ export class SlowWriter {
     else fs.writeFileSync(`${this.#group}/io.max`, `${this.#device} wbps=${bytes ?? 'max'}`)
   }
 }
-
-/** Waits until a pass takes the ctime for old. */
-export const untilQuiet = (file: string): Promise<unknown> =>
-  until(`${file} is quiet`, () => Date.now() - fs.statSync(file).ctimeMs > 2100)
 
 /** Whether a program of this process waits uninterruptibly. */
 function hasBlockedChild(): boolean {
