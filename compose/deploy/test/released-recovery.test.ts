@@ -68,15 +68,13 @@ for (const recording of recoveryRecordings) {
         ['host2', recovery.bucket.url].map((target) => [target, Date.parse(newest.time), '']),
       )
       for (const host of ['host2', 'host3']) {
-        const continued = bench.processes
-          .get(host)
-          ?.worker.reports()
-          .filter(({ kind }) => kind !== 'history')
-        // The releases before 0.9.0 did not report how far back a repository reaches.
+        const continued = bench.processes.get(host)!.worker.reports()
+        const active = continued.filter(({ kind }) => kind !== 'history')
+        // The releases before 0.9.0 reported neither a stranded history nor how far back a repository reaches.
         const hasReach = reportsOf(host).some(({ oldestAt }) => oldestAt !== undefined)
-        const comparable = hasReach ? continued : continued?.map(({ oldestAt, ...report }) => report)
+        const comparable = hasReach ? continued : active.map(({ oldestAt, ...report }) => report)
         assert.deepEqual(new Set(comparable), new Set(reportsOf(host)))
-        const reaching = continued?.filter(({ oldestAt }) => oldestAt !== undefined).map(({ target }) => target)
+        const reaching = active.filter(({ oldestAt }) => oldestAt !== undefined).map(({ target }) => target)
         assert.deepEqual(reaching, host === 'host2' ? ['host2'] : [])
       }
     })
