@@ -1,7 +1,7 @@
 /** Runs the system's programs. */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { readdirSync, statfsSync } from 'node:fs'
+import { readdirSync, type StatsFs, statfsSync } from 'node:fs'
 import { open } from 'node:fs/promises'
 import { Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
@@ -81,11 +81,14 @@ export async function flushFiles(fileSystem: string, paths: readonly (string | B
   }
 }
 
-/** Leaves a twentieth of the file system, and at most 1 GB, to the services. */
+/** The bytes that may be written without touching the reserve. */
 export function usableSpace(path: string): number {
-  const { bavail, blocks, bsize } = statfsSync(path)
-  return Math.max(0, bavail * bsize - Math.min(reserveMax, (blocks * bsize) / 20))
+  const stats = statfsSync(path)
+  return Math.max(0, stats.bavail * stats.bsize - reserveOf(stats))
 }
+
+/** What Rollcall leaves to the services: a twentieth of the file system, and at most 1 GB. */
+export const reserveOf = ({ blocks, bsize }: StatsFs): number => Math.min(reserveMax, (blocks * bsize) / 20)
 
 /** The space on disk of a file or directory that may be changing. @param excluded paths that are neither counted nor touched */
 export async function diskUsage(path: string, excluded: readonly string[]): Promise<number> {

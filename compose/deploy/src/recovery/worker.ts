@@ -11,6 +11,7 @@ import { replacedPrefix } from 'registry/replaced-containers'
 import { type EmptyDirectory, emptyDirectoriesOf, restoreOwners } from '../helper/moves/empty-directories.ts'
 import type { BackupChange } from '../model/backups/recovery-plan.ts'
 import { messageOf } from '../model/errors.ts'
+import type { TransferProgress } from '../model/failover/round-schedule.ts'
 import { SerialQueues } from '../model/serial-queues.ts'
 import type { BackupOutcome } from './backups/backup-runs.ts'
 import { Scheduler } from './backups/scheduler.ts'
@@ -24,6 +25,7 @@ import { type HostSurvey, type SurveyRequest, surveyHost, unmountedShares } from
 import { ScheduledJobs } from './jobs/scheduled-jobs.ts'
 import { trimEditedFiles } from './links/edited-files-upkeep.ts'
 import { sharingClient, type WithAgent } from './local-agent.ts'
+import { MemoryBudget } from './mirror/memory-budget.ts'
 import { type LostWritesRecord, MirrorRecords } from './mirror/mirror-records.ts'
 import { MirrorSender, noteSources, type RoundOutcome, type RoundRequest } from './mirror/mirror-sender.ts'
 import { type MirrorSource, StandbyData, type StandbyState, type TakeoverRequest } from './mirror/standby-data.ts'
@@ -50,6 +52,7 @@ export class RecoveryWorker {
   readonly #standby: StandbyData
   /** By project. */
   readonly #senders = new Map<string, MirrorSender>()
+  readonly #memory = new MemoryBudget()
   readonly #jobs: ScheduledJobs
   readonly #withAgent: WithAgent
   readonly #queues = new SerialQueues()
@@ -158,9 +161,13 @@ export class RecoveryWorker {
 
   sendRound(request: RoundRequest): Promise<RoundOutcome> {
     const { project } = request.plan
-    const sender = this.#senders.get(project) ?? new MirrorSender(this.#context, this.#freezer, project)
+    const sender = this.#senders.get(project) ?? new MirrorSender(this.#context, this.#freezer, project, this.#memory)
     this.#senders.set(project, sender)
     return sender.send(request)
+  }
+
+  roundProgress(project: string): TransferProgress {
+    return this.#senders.get(project)?.progress ?? { waiting: 0, delivered: 0 }
   }
 
   cancelRound(project: string): void {
@@ -226,7 +233,7 @@ export class RecoveryWorker {
 
   /** For a project whose unit no longer concerns this host. */
   forgetUnit(project: string): Promise<void> {
-    this.cancelRound(project)
+    this.#senders.get(project)?.close()
     this.#senders.delete(project)
     new MirrorRecords(this.#context.files, project).forgetOwnership()
     return this.removeMirror(project)

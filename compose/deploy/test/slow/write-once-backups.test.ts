@@ -11,7 +11,8 @@ import { toBytes } from '../../src/helper/protocol.ts'
 import { type Repository, ResticProgram } from '../../src/recovery/restic.ts'
 import type { StagedBackup, StagedSource } from '../../src/recovery/staging.ts'
 import { systemCalls } from '../../src/recovery/trees/system-calls.ts'
-import { listTree, metadataOf, readAttributes } from '../../src/recovery/trees/tree.ts'
+import { listedEntryOf, metadataOf, readAttributes } from '../../src/recovery/trees/tree.ts'
+import { type FoundEntry, walkTree } from '../../src/recovery/trees/walk.ts'
 import { put, read } from '../file-site.ts'
 import { LoopDisk } from '../mirrors/loop-disk.ts'
 import { StagingSite } from '../staging-site.ts'
@@ -63,11 +64,18 @@ describe('restic with mounts that have a mode', function () {
   }
   /** All metadata, with the names of each file together. */
   async function describeTree(top: string): Promise<unknown> {
-    const listing = await listTree(top)
+    const found: FoundEntry[] = []
+    const other = (entry: FoundEntry): undefined => void found.push(entry)
+    const walk = { top, excluded: [], isStrict: true, signal: undefined }
+    await walkTree(walk, { directory: (entry, visitEntries) => other(entry) ?? visitEntries(), other })
+    const listing = found.map(listedEntryOf)
     const attributes = await readAttributes(top, listing)
     return Object.fromEntries(
       listing.map((entry, at) => [
-        entry.paths.toSorted().join(' '),
+        listing
+          .flatMap(({ inode, paths }) => (inode === entry.inode ? paths : []))
+          .toSorted()
+          .join(' '),
         metadataOf({ ...entry, attributes: attributes[at]! }),
       ]),
     )

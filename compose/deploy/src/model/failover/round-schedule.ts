@@ -1,5 +1,6 @@
 /** When the next round of a mirror begins, and which loss the owner publishes. Pure. All times are from a monotonic clock. */
 import type { Millis } from 'registry/model'
+import type { MirrorBacklog } from 'registry/ownership'
 import { timing } from './ownership-machine.ts'
 
 interface RoundLimits {
@@ -20,6 +21,8 @@ interface MeasuredRound {
 const usualInterval: Millis = 10_000
 const pauseShare = 0.02
 const coreShare = 0.2
+/** Of the time, for transfers that the standby discards. */
+const wasteShare = 0.1
 /** The standby looks at its mirror this often. */
 export const standbyInterval: Millis = 5000
 const smoothedRounds = 8
@@ -43,9 +46,19 @@ export function roundInterval(
 export const smoothed = (average: Millis | undefined, value: Millis): Millis =>
   average === undefined ? value : average + (value - average) / smoothedRounds
 
-/** From the end of a failed round. A pause without a result keeps its budget. @param failures in a row */
-export const retryDelay = (failures: number, pause: Millis): Millis =>
-  Math.max(Math.min(retryDelayMax, 1000 * 2 ** (failures - 1)), pause / pauseShare)
+/**
+ * From the end of a failed round. A pause and a reading without a result keep their budgets.
+ * @param failures in a row, without progress
+ * @param cost the processor time that the next round would spend again
+ */
+export function retryDelay(failures: number, pause: Millis, cost: Millis = 0): Millis {
+  // The first failure may follow hours of useful work.
+  const processorDelay = failures > 1 ? cost / coreShare : 0
+  return Math.max(Math.min(retryDelayMax, 1000 * 2 ** (failures - 1)), pause / pauseShare, processorDelay)
+}
+
+/** How long a transfer that the standby has discarded is not repeated, unless the standby gets the room for it. */
+export const wasteDelay = (duration: Millis): Millis => duration / wasteShare - duration
 
 /** How long a high age counts. Long enough to include a database's checkpoints. */
 const memory: Millis = 900_000
@@ -80,3 +93,37 @@ function roundedUp(loss: Millis): Millis {
   const step = loss <= 60_000 ? 5000 : 15_000 * 2 ** Math.floor(Math.log2(loss / 60_000))
   return Math.ceil(loss / step) * step
 }
+
+/** In bytes. */
+export interface TransferProgress {
+  waiting: number
+  /** Only the growth of this number has a meaning. */
+  delivered: number
+}
+
+/** A round that is shorter has no backlog. The owner asks for the progress this often. */
+export const backlogInterval: Millis = 10_000
+const rateMemory: Millis = 300_000
+const backlogMin = 1e6
+
+/** Estimates when the data that waits will have arrived, at the rate of the last minutes including their interruptions. */
+export class BacklogMeter {
+  /** Has two significant digits, and changes only by a fifth or more, because each change is a write to the key. */
+  backlog: MirrorBacklog | undefined
+  #samples: { at: Millis; delivered: number }[] = []
+
+  note({ waiting, delivered }: TransferProgress, now: Millis): void {
+    const earlier = this.#samples.filter((sample) => now - sample.at <= rateMemory && sample.delivered <= delivered)
+    this.#samples = [...earlier, { at: now, delivered }]
+    const [first] = earlier
+    const rate = first ? (delivered - first.delivered) / (now - first.at) : 0
+    const duration = rate > 0 ? Math.ceil(roughly(waiting / rate)) : undefined
+    const isNear = (value: number | undefined, published: number | undefined): boolean =>
+      value === undefined || published === undefined ? value === published : Math.abs(value - published) < published / 5
+    if (waiting < backlogMin) this.backlog = undefined
+    else if (!isNear(waiting, this.backlog?.bytes) || !isNear(duration, this.backlog?.duration))
+      this.backlog = { bytes: roughly(waiting), duration }
+  }
+}
+
+const roughly = (value: number): number => Number(value.toPrecision(2))

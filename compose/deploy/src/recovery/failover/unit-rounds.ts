@@ -2,7 +2,14 @@
 import type { Millis } from 'registry/model'
 import type { MirrorProblem, MirrorState } from 'registry/ownership'
 import { unitNameOf } from '../../model/failover/failover-plan.ts'
-import { LossMeter, retryDelay, roundInterval, smoothed } from '../../model/failover/round-schedule.ts'
+import {
+  BacklogMeter,
+  backlogInterval,
+  LossMeter,
+  retryDelay,
+  roundInterval,
+  smoothed,
+} from '../../model/failover/round-schedule.ts'
 import type { FailoverContext } from '../context.ts'
 import type { RoundOutcome, RoundRequest } from '../mirror/mirror-sender.ts'
 import type { PlanWithData } from '../mirror/unit-parts.ts'
@@ -22,6 +29,7 @@ interface RoundServices {
 }
 
 const purpose = 'send a round'
+const progressPurpose = 'measure the progress of a round'
 const problemLengthMax = 600
 /** The text of a failure may have changing figures, and each new text is a write to the key. */
 const problemTextLifetime: Millis = 300_000
@@ -35,11 +43,16 @@ export class UnitRounds {
   /** What the measurements belong to. */
   #pairing = { epoch: 0, standby: '' }
   #meter = new LossMeter()
+  #backlogMeter = new BacklogMeter()
+  /** When the first round since the last confirmation has begun. */
+  #unconfirmedSince: Millis | undefined
   #problem: MirrorProblem | undefined
   #problemNotedAt: Millis = 0
   /** Smoothed. */
   #pause: Millis | undefined
   #failures = 0
+  /** The failures in a row in which the standby has received nothing. */
+  #fruitlessFailures = 0
   #failedAt: Millis = 0
   #isInterrupted = false
   #dueAt: Millis = 0
@@ -56,7 +69,7 @@ export class UnitRounds {
     if (this.#pairing.standby === '') return undefined
     // The agents add the time since the first failure.
     const loss = this.#meter.loss(this.#failures > 0 ? this.#failedAt : this.#context.clock())
-    return { ...this.#pairing, loss, problem: this.#problem }
+    return { ...this.#pairing, loss, problem: this.#problem, backlog: this.#backlogMeter.backlog }
   }
 
   /** Why the standby must not be armed; '' if the rounds have not stopped. */
@@ -73,13 +86,14 @@ export class UnitRounds {
       this.#isInterrupted = true
       this.#target = undefined
     }
+    this.#measureBacklog()
     if (target === undefined || steps.isRunning(purpose)) return
     this.#target ??= target
     if (target.epoch !== this.#pairing.epoch || target.standby.name !== this.#pairing.standby) {
       this.#pairing = { epoch: target.epoch, standby: target.standby.name }
       this.#meter = new LossMeter()
       this.#dueAt = 0
-      this.#failures = 0
+      this.#forgetFailures()
       if (this.#problem?.kind === 'failing') this.#problem = undefined
     }
     if (!this.#isHeld && this.#context.clock() >= this.#dueAt)
@@ -108,22 +122,26 @@ export class UnitRounds {
     const target = this.#target
     if (target === undefined) throw new Error('the standby does not accept rounds')
     const start = clock()
+    this.#unconfirmedSince ??= start
     const outcome = await callWorker('sendRound', {
       ...target,
       plan,
       mayCheck: occasion === 'scheduled',
       isThorough: occasion === 'handover',
     })
-    const { confirmed, pause, cost, problem } = outcome
-    // The round was cancelled.
-    if (target !== this.#target && !confirmed) return outcome
+    const { confirmed, pause, cost, hasProgressed, problem } = outcome
     const now = clock()
+    // The round was cancelled.
+    if (target !== this.#target && !confirmed) {
+      this.#dueAt = now + retryDelay(1, pause)
+      return outcome
+    }
     this.#note(problem)
     if (confirmed === undefined) {
-      if (this.#failures === 0) this.#failedAt = now
+      if (this.#failures++ === 0) this.#failedAt = now
       // A user who accepts the data, or puts it back, should not wait for long.
-      this.#failures = problem?.kind === 'replaced' ? 3 : this.#failures + 1
-      this.#dueAt = now + retryDelay(this.#failures, pause)
+      this.#fruitlessFailures = problem?.kind === 'replaced' ? 3 : hasProgressed ? 1 : this.#fruitlessFailures + 1
+      this.#dueAt = now + retryDelay(this.#fruitlessFailures, pause, cost)
       return outcome
     }
     // A round that had to catch up says little about the next round.
@@ -137,9 +155,26 @@ export class UnitRounds {
     const moment = now - confirmed.age
     this.#dueAt = (cost === undefined ? moment : start) + Math.max(interval, 2 * pause)
     this.#meter.confirm(moment, this.#dueAt - moment + duration, now, this.#failures > 0 || this.#isInterrupted)
-    this.#failures = 0
+    this.#forgetFailures()
     this.#isInterrupted = false
     return outcome
+  }
+
+  #forgetFailures(): void {
+    this.#failures = 0
+    this.#fruitlessFailures = 0
+    this.#unconfirmedSince = undefined
+    this.#backlogMeter = new BacklogMeter()
+  }
+
+  #measureBacklog(): void {
+    const { clock } = this.#context
+    const { callWorker, steps } = this.#services
+    const meter = this.#backlogMeter
+    if (clock() - (this.#unconfirmedSince ?? Infinity) >= backlogInterval)
+      steps.attempt(progressPurpose, backlogInterval, async () =>
+        meter.note(await callWorker('roundProgress', this.#plan.project), clock()),
+      )
   }
 
   #note(problem: RoundOutcome['problem']): void {

@@ -3,12 +3,11 @@
  * must each file of the original that has not changed since its last reading. A check advances in small steps between the rounds.
  */
 import fs from 'node:fs'
-import { type BlockSums, coarseSums, readSums, regionSize } from '../trees/block-sums.ts'
-import { type Entry, hasSameMetadata, isFile, type Metadata, openFile, stampOf, type Tree } from '../trees/tree.ts'
-import type { WriteOnceTree } from '../trees/write-once-tree.ts'
+import { type BlockSums, isSameSum, readSums, regionSize } from '../trees/block-sums.ts'
+import { type Entry, hasSameMetadata, isDirectory, isFile, type Metadata, openFile, stampOf } from '../trees/tree.ts'
+import type { Baseline, PartBaseline } from './baseline.ts'
 import type { MirrorConnection } from './mirror-connection.ts'
 import type { Original } from './originals.ts'
-import type { Baseline } from './round.ts'
 import type { FileRange } from './round-protocol.ts'
 
 type Difference = [part: number, path: string]
@@ -19,106 +18,108 @@ interface Portion {
   regions: number
 }
 
-/** A step reads about 256 MB, or this many small files. */
+/** A step reads about 256 MB, or examines this many entries. */
 const regionsPerStep = 1000
 
 export class MirrorCheck {
+  readonly #baseline: Baseline
   readonly #differences = new Map<string, Difference>()
-  /** Undefined until the first step. The next portion is last. */
-  #remaining: Portion[] | undefined
-  /** By the part, the paths of write-once data that the check has not reached. To list all of them at once would delay the rounds. */
-  readonly #unexamined = new Map<number, string[]>()
+  /** The part that the check has reached, and its remaining paths. The rounds change the tree meanwhile. */
+  #part = 0
+  #paths: Iterator<string> | undefined
+  /** The paths of that part whose examination has not succeeded yet. */
+  #unexamined: string[] = []
+  /** The next portion is last. */
+  readonly #unread: Portion[] = []
 
-  /** After a difference, the check continues to its end at once. @returns the differing paths at the end, and otherwise undefined */
-  async step(
-    connection: MirrorConnection,
-    originals: readonly Original[],
-    baseline: Baseline,
-  ): Promise<Difference[] | undefined> {
-    this.#remaining ??= await this.#compareMetadata(connection, baseline)
-    const remaining = this.#remaining
-    const isFinished = (): boolean => remaining.length === 0 && this.#unexamined.size === 0
-    do {
-      if (remaining.length === 0) remaining.push(...(await this.#examineNext(connection, baseline)))
-      let count = 0
-      for (let regions = 0; count < remaining.length && regions < regionsPerStep; count++)
-        regions += (remaining.at(-1 - count) as Portion).regions
-      const ranges = remaining.slice(remaining.length - count).map(({ range }) => range)
-      await this.#compareContent(connection, originals, baseline, ranges)
-      remaining.length -= count
-    } while (!isFinished() && this.#differences.size > 0)
-    return isFinished() ? [...this.#differences.values()] : undefined
+  constructor(baseline: Baseline) {
+    this.#baseline = baseline
   }
 
-  /** @returns the portions of all files, except for write-once data */
-  async #compareMetadata(connection: MirrorConnection, { trees, writeOnceTrees }: Baseline): Promise<Portion[]> {
-    const portions: Portion[] = []
-    for (const [part, expected] of trees.entries()) {
-      if (writeOnceTrees.has(part)) {
-        this.#unexamined.set(part, [...expected.keys()])
-        continue
-      }
-      const found = await connection.describe(part, null)
-      const expectedNames = firstNamesOf(expected)
-      const foundNames = firstNamesOf(found)
-      for (const path of new Set([...expected.keys(), ...found.keys()])) {
-        const one = expected.get(path)
-        const other = found.get(path)
-        const isEqual = one && other && hasSameMetadata(inSeconds(one), inSeconds(other))
-        if (!isEqual || expectedNames.get(one) !== foundNames.get(other)) this.#note(part, path)
-      }
-      for (const [entry, path] of expectedNames) portions.push(...portionsOf(part, path, entry))
+  /**
+   * Call after a confirmed round. After a difference, the check continues to its end at once.
+   * @returns the differing paths at the end, and otherwise undefined
+   */
+  async step(connection: MirrorConnection, originals: readonly Original[]): Promise<Difference[] | undefined> {
+    let work = 0
+    while (this.#unread.length > 0 || this.#part < this.#baseline.parts.length) {
+      if (work >= regionsPerStep && this.#differences.size === 0) return undefined
+      work +=
+        this.#unread.length > 0
+          ? await this.#compareContent(connection, originals)
+          : await this.#examineNext(connection)
     }
-    return portions.reverse()
+    return [...this.#differences.values()]
   }
 
-  /** Compares the metadata of some write-once entries, but not their hard links. @returns the portions of the files among them */
-  async #examineNext(connection: MirrorConnection, { writeOnceTrees }: Baseline): Promise<Portion[]> {
-    const [next] = this.#unexamined
-    if (next === undefined) return []
-    const [part, unexamined] = next
-    const { entries } = writeOnceTrees.get(part) as WriteOnceTree
-    const paths = unexamined.splice(-regionsPerStep).filter((path) => entries.has(path))
-    if (unexamined.length === 0) this.#unexamined.delete(part)
+  /** Compares the metadata of some entries, and notes the portions of the files among them. @returns the number of the other entries */
+  async #examineNext(connection: MirrorConnection): Promise<number> {
+    const part = this.#part
+    const { tree, young } = this.#baseline.parts[part] as PartBaseline
+    this.#paths ??= tree.pathsFrom('')
+    for (const path of takeFrom(this.#paths, regionsPerStep - this.#unexamined.length)) this.#unexamined.push(path)
+    const paths = this.#unexamined.slice(0, regionsPerStep)
+    if (paths.length === 0) {
+      this.#part++
+      this.#paths = undefined
+      return 0
+    }
     const found = await connection.call('examine', part, paths)
-    return paths.flatMap((path, at) => {
-      const entry = entries.get(path) as Entry
-      const [metadata, names = []] = found[at] ?? []
-      if (!metadata || !hasSameMetadata(inSeconds(entry), inSeconds(metadata))) this.#note(part, path)
-      for (const name of names) if (!entries.has(`${path}/${name}`)) this.#note(part, `${path}/${name}`)
-      return portionsOf(part, path, entry)
-    })
+    this.#unexamined = this.#unexamined.slice(paths.length)
+    for (const [at, path] of paths.entries()) {
+      const entry = tree.get(path)
+      const [metadata, names = [], links] = found[at] ?? []
+      const treePaths = tree.pathsOf(path)
+      const hasOtherLinks = entry && !young && !isDirectory(entry) && links !== undefined && links !== treePaths.length
+      const isEqual = entry && metadata ? hasSameMetadata(inSeconds(entry), inSeconds(metadata)) : !entry && !metadata
+      if (!isEqual || hasOtherLinks) this.#note(part, path)
+      for (const name of names) if (!tree.has(`${path}/${name}`)) this.#unexamined.push(`${path}/${name}`)
+      if (entry && path === treePaths[0]) this.#unread.push(...portionsOf(part, path, entry))
+    }
+    return Math.max(0, paths.length - this.#unread.length)
   }
 
-  async #compareContent(
-    connection: MirrorConnection,
-    originals: readonly Original[],
-    { seed, trees, writeOnceTrees }: Baseline,
-    ranges: FileRange[],
-  ): Promise<void> {
+  /** @returns the number of regions */
+  async #compareContent(connection: MirrorConnection, originals: readonly Original[]): Promise<number> {
+    const { seed, parts } = this.#baseline
+    const unread = this.#unread
+    let count = 0
+    let regions = 0
+    while (count < unread.length && regions < regionsPerStep) regions += (unread.at(-++count) as Portion).regions
+    const ranges = unread.slice(-count).map(({ range }) => range)
     const inMirror = await connection.call('checksums', seed, ranges)
     for (const [at, [part, path, first, end]] of ranges.entries()) {
-      const entry = trees[part]?.get(path)
-      if (!entry || !isFile(entry)) continue
-      const writeOnceTree = writeOnceTrees.get(part)
+      const { tree, young } = parts[part] as PartBaseline
+      const entry = tree.get(path)
+      if (!entry || !isFile(entry) || entry.progress) continue
       const inOriginal = await unchangedSums((originals[part] as Original).top, path, entry, seed, [first, end])
-      const differs = (found: BlockSums): boolean => {
-        const sums = writeOnceTree ? coarseSums(found) : found
-        const regions = [...regionsOf(sums), ...regionsOf(entry.sums)]
-        return regions.some((region) => region >= first && region < end && sums[region] !== entry.sums[region])
-      }
+      const differs = (sums: BlockSums): boolean =>
+        [...regionsOf(sums), ...regionsOf(entry.sums)].some(
+          (region) => region >= first && region < end && !isSameSum(sums[region], entry.sums[region]),
+        )
       if (differs(inMirror[at] ?? {})) this.#note(part, path)
       if (inOriginal === undefined) continue
       if (!differs(inOriginal)) {
         // A file of several portions may have been edited between their readings.
-        if (first === 0 && end * regionSize >= entry.size) writeOnceTree?.unread.delete(entry)
-      } else if (writeOnceTree?.unread.has(entry)) writeOnceTree.readAgain(path)
+        if (entry.isUnread && first === 0 && end * regionSize >= entry.size) tree.update(path, { isUnread: false })
+      } else if (young && entry.isUnread) young.readAgain(tree, path)
       else this.#note(part, path)
     }
+    unread.length -= count
+    return regions
   }
 
   #note(part: number, path: string): void {
     this.#differences.set(`${part} ${path}`, [part, path])
+  }
+}
+
+/** Leaves the iterator open. */
+function* takeFrom<T>(iterator: Iterator<T>, count: number): Iterable<T> {
+  for (let taken = 0; taken < count; taken++) {
+    const { done, value } = iterator.next()
+    if (done) return
+    yield value
   }
 }
 
@@ -152,13 +153,6 @@ async function unchangedSums(
   } finally {
     fs.closeSync(file)
   }
-}
-
-/** Equal first names show equal hard links. */
-function firstNamesOf(tree: Tree): Map<Entry, string> {
-  const names = new Map<Entry, string>()
-  for (const [path, entry] of tree) if (path <= (names.get(entry) ?? path)) names.set(entry, path)
-  return names
 }
 
 /** The mirror's file system may round its times. */

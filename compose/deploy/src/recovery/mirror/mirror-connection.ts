@@ -1,17 +1,25 @@
-/** The owner's end of the connection to a mirror. Calls must not overlap. */
+/** The owner's end of the connection to a mirror. The standby answers the calls in their order. */
 import type { Duplex } from 'node:stream'
 import { type Reply, type Result, resultOf } from '../../helper/calls.ts'
 import { Channel, ChannelClosed } from '../../helper/channel.ts'
-import { coarseSums } from '../trees/block-sums.ts'
-import type { Sink } from '../trees/changes.ts'
-import { type Entry, entryOf, type Tree } from '../trees/tree.ts'
-import type { MirrorOperations } from './round-protocol.ts'
+import type { RoomNeed } from '../trees/room-need.ts'
+import type { Greeting, MirrorOperations, PassHeader, StandbyReport } from './round-protocol.ts'
+
+/** The link has failed, or the unit has cancelled the round. */
+export class RoundInterrupted extends Error {}
+
+/** TLS keeps an encrypted copy of each write. */
+const frameSize = 256 * 1024
 
 export class MirrorConnection {
   readonly #socket: Duplex
   readonly #channel: Channel
   readonly #standby: string
   readonly #closing = new AbortController()
+  #lastWrite: Promise<void> = Promise.resolve()
+  #lastReply: Promise<unknown> = Promise.resolve()
+  /** False for a standby of release 0.9.0. */
+  #answersForRoom = true
 
   constructor(socket: Duplex, standby: string) {
     this.#socket = socket.on('error', () => {})
@@ -24,54 +32,56 @@ export class MirrorConnection {
     return this.#closing.signal
   }
 
-  async call<N extends keyof MirrorOperations>(
+  call<N extends keyof MirrorOperations>(
     name: N,
     ...args: Parameters<MirrorOperations[N]>
   ): Promise<Result<MirrorOperations, N>> {
-    const [result] = await Promise.all([this.#resultOf<N>(name), this.#channel.send([name, ...args]).catch(() => {})])
-    return result
+    this.#write(() => this.#channel.send([name, ...args]))
+    // The standby answers nothing after an error, so the later calls fail with that error.
+    const reply = this.#lastReply.then(() => this.#resultOf<N>(name))
+    this.#lastReply = reply
+    reply.catch(() => {})
+    return reply
   }
 
-  /** Sends the changes of one pass, unless there are none. */
-  async sendChanges(part: number, write: (sink: Sink) => Promise<void>): Promise<void> {
-    let reply: Promise<void> | undefined
-    let failure: unknown
-    await write(async (bytes) => {
-      // The standby may refuse before the end.
-      reply ??= this.call('change', part).catch((error) => {
-        failure = error
-      })
-      await this.#channel.sendFrame(bytes).catch(() => reply)
-      if (failure) throw failure
+  async greet(greeting: Greeting): Promise<StandbyReport> {
+    const report = await this.call('greet', greeting)
+    if (typeof report === 'object' && report !== null) return report
+    this.#answersForRoom = false
+    return { moment: report ?? undefined }
+  }
+
+  /** The caller may ignore the result. @returns why the standby has no room for the pass */
+  sendPass(part: number, changes: Buffer, header: PassHeader): Promise<string | undefined> {
+    const reply = this.call('change', part, header)
+    this.#write(async () => {
+      for (let at = 0; at < changes.length; at += frameSize)
+        await this.#channel.sendFrame(changes.subarray(at, at + frameSize))
+      await this.#channel.send(null)
     })
-    if (reply === undefined) return
-    await this.#channel.send(null).catch(() => {})
-    await reply
-    if (failure) throw failure
+    return reply
   }
 
-  /** What the mirror has on its disk. @param seed null leaves the checksums empty */
-  async describe(part: number, seed: string | null, isCoarse = false): Promise<Tree> {
-    const tree = new Map<string, Entry>()
-    await this.call('describe', part, seed)
-    for (let page = await this.call('nextEntries'); page.length > 0; page = await this.call('nextEntries'))
-      for (const [paths, metadata, sums] of page) {
-        const entry = entryOf(metadata, { sums: isCoarse ? coarseSums(sums) : sums, inode: '', stamp: '', links: 0 })
-        for (const path of paths) tree.set(path, entry)
-      }
-    return tree
+  /** @returns why the standby has no such room */
+  async askForRoom(needs: RoomNeed[]): Promise<string | undefined> {
+    return this.#answersForRoom ? this.call('findShortage', needs) : undefined
   }
 
   close(): void {
-    this.#closing.abort(new Error('the round was cancelled'))
+    this.#closing.abort(new RoundInterrupted('the round was cancelled'))
     this.#socket.destroy()
+  }
+
+  /** The missing reply reports a failure. */
+  #write(work: () => Promise<void>): void {
+    this.#lastWrite = this.#lastWrite.then(work).catch(() => {})
   }
 
   async #resultOf<N extends keyof MirrorOperations>(name: N): Promise<Result<MirrorOperations, N>> {
     const reply = await this.#channel.receive<Reply>().catch((error) => {
       if (!(error instanceof ChannelClosed)) throw error
       this.signal.throwIfAborted()
-      throw new Error(`the connection to ${this.#standby} has failed (${error.message})`, { cause: error })
+      throw new RoundInterrupted(`the connection to ${this.#standby} has failed (${error.message})`, { cause: error })
     })
     return resultOf(name, reply)
   }

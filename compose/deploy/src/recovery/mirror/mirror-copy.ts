@@ -1,9 +1,10 @@
 /**
  * The standby's copy of one volume or path, in a separate directory on the file system of its future mount.
  *
- *   tree             the copy
- *   journal-ID/N     the changes of pass N of the round ID, until they are applied and on the disk
- *   manifests.json   the deployed files in the data
+ *   tree                the copy
+ *   journal-ID/N        the changes of pass N of the round ID, until they are applied and on the disk
+ *   journal-ID/N.part   a pass that is still arriving
+ *   manifests.json      the deployed files in the data
  */
 import { hash } from 'node:crypto'
 import fs from 'node:fs'
@@ -13,14 +14,11 @@ import { Channel } from '../../helper/channel.ts'
 import { removeAcls } from '../../helper/moves/archive.ts'
 import { type Place, placeOf } from '../../helper/moves/survey.ts'
 import { recoveryDirectory } from '../../model/backups/recovery-plan.ts'
-import { sizeText } from '../../model/data-places.ts'
 import type { RecoveryContext } from '../context.ts'
 import { flushFiles, removePaths } from '../programs.ts'
 import { applyChanges } from '../trees/apply-changes.ts'
 import { mirrorsFolder } from './mirror-records.ts'
 
-/** Other programs write too, so the free space is measured again after this many bytes. */
-const allowanceMax = 16e6
 const journalPrefix = 'journal-'
 
 /** The host's path of the directory for the data that belongs at this place. */
@@ -35,11 +33,9 @@ export class MirrorCopy {
   readonly directory: string
   readonly top: string
   readonly manifests: string
-  readonly #context: RecoveryContext
 
   /** @param directory a path of the host */
   constructor(context: RecoveryContext, directory: string) {
-    this.#context = context
     this.directory = context.root + directory
     this.top = `${this.directory}/tree`
     this.manifests = `${this.directory}/manifests.json`
@@ -55,72 +51,99 @@ export class MirrorCopy {
     await flushFiles(this.directory, [posix.dirname(this.directory)])
   }
 
-  /**
-   * Returns when the changes are on the disk.
-   * @param reserved the bytes that the earlier passes of the round may need when they are applied
-   */
-  async journal(round: string, pass: number, changes: AsyncIterable<Buffer>, reserved: number): Promise<void> {
-    const journal = this.#journalOf(round)
-    fs.mkdirSync(journal, { recursive: true, mode: 0o700 })
-    const file = await fs.promises.open(`${journal}/${pass}`, 'wx', 0o600)
+  /** Stores a pass, or its rest. Call `keep` or `applyAtOnce` next. @param onWritten gets the size so far */
+  async receive(
+    round: string,
+    pass: number,
+    changes: AsyncIterable<Buffer>,
+    offset: number,
+    onWritten: (size: number) => void,
+  ): Promise<void> {
+    fs.mkdirSync(this.#journalOf(round), { recursive: true, mode: 0o700 })
+    const file = fs.openSync(this.#arrivingPass(round, pass), 'a', 0o600)
     try {
-      for await (const chunk of this.#whileRoomLasts(changes, (size) => reserved + size))
-        fs.writeFileSync(file.fd, chunk)
-      await file.sync()
+      if (fs.fstatSync(file).size < offset) throw new Error(`the beginning of pass ${pass} has vanished`)
+      fs.ftruncateSync(file, offset)
+      let size = offset
+      for await (const chunk of changes) {
+        fs.writeFileSync(file, chunk)
+        size += chunk.length
+        onWritten(size)
+      }
     } finally {
-      await file.close()
+      fs.closeSync(file)
     }
+  }
+
+  /** Adds a received pass to the journal. Returns when the pass is on the disk. */
+  async keep(round: string, pass: number): Promise<void> {
+    const journal = this.#journalOf(round)
+    await flushFiles(journal, [this.#arrivingPass(round, pass)])
+    fs.renameSync(this.#arrivingPass(round, pass), `${journal}/${pass}`)
     await flushFiles(journal, [journal, this.directory])
   }
 
   /** For a copy that has no moment to lose. The caller flushes the file system. */
-  async applyDirectly(round: string, pass: number, changes: AsyncIterable<Buffer>): Promise<void> {
-    const scratch = `${this.#journalOf(round)}/${pass}.scratch`
-    const limited = this.#whileRoomLasts(changes, () => 0)
-    await applyChanges({ top: this.top, scratch, isDurable: false }, channelOf(limited))
+  async applyAtOnce(round: string, pass: number): Promise<void> {
+    const path = this.#arrivingPass(round, pass)
+    await this.#apply(path, false)
+    fs.unlinkSync(path)
+    await removeScratch(path)
   }
 
-  /** Applies the journal of the confirmed round, and removes all journals. Can be repeated after a crash. */
-  async settle(round: string | undefined): Promise<void> {
-    const journals = entriesOf(this.directory).filter((name) => name.startsWith(journalPrefix))
-    const journal = this.#journalOf(round ?? '')
-    const passes = entriesOf(journal).filter((name) => /^\d+$/.test(name))
-    for (const pass of passes.sort((one, other) => Number(one) - Number(other))) {
-      const changes = fs.createReadStream(`${journal}/${pass}`, { highWaterMark: 1 << 20 })
-      const target = { top: this.top, scratch: `${journal}/${pass}.scratch`, isDurable: true }
-      await applyChanges(target, channelOf(changes)).finally(() => changes.destroy())
+  /** The complete passes in the journal of a round, in their order. */
+  passesOf(round: string): { number: number; size: number }[] {
+    const journal = this.#journalOf(round)
+    return entriesOf(journal)
+      .filter((name) => /^\d+$/.test(name))
+      .map((name) => ({ number: Number(name), size: fs.statSync(`${journal}/${name}`).size }))
+      .sort((one, other) => one.number - other.number)
+  }
+
+  /** Applies and removes the journal of the confirmed round. Can be repeated after a crash. */
+  async applyJournal(round: string): Promise<void> {
+    const journal = this.#journalOf(round)
+    for (const { number } of this.passesOf(round)) {
+      await this.#apply(`${journal}/${number}`, true)
       // A repetition of this pass could damage the result of the next pass.
-      fs.unlinkSync(`${journal}/${pass}`)
+      fs.unlinkSync(`${journal}/${number}`)
       await flushFiles(journal, [journal])
+      await removeScratch(`${journal}/${number}`)
     }
-    for (const path of journals.map((name) => `${this.directory}/${name}`))
-      if (entriesOf(path).length === 0) fs.rmdirSync(path)
-      else await removePaths([path])
+    await removeJournal(journal)
+  }
+
+  /** @param kept the IDs of the rounds whose journals stay */
+  async removeJournals(kept: readonly (string | undefined)[]): Promise<void> {
+    for (const name of entriesOf(this.directory))
+      if (name.startsWith(journalPrefix) && !kept.includes(name.slice(journalPrefix.length)))
+        await removeJournal(`${this.directory}/${name}`)
   }
 
   #journalOf(round: string): string {
     return `${this.directory}/${journalPrefix}${round}`
   }
 
-  /** @param reserveFor the room that must remain after this many bytes */
-  async *#whileRoomLasts(chunks: AsyncIterable<Buffer>, reserveFor: (size: number) => number): AsyncIterable<Buffer> {
-    const { root, host, usableSpace } = this.#context
-    let size = 0
-    let allowance = 0
-    for await (const chunk of chunks) {
-      size += chunk.length
-      if (chunk.length > allowance)
-        allowance = Math.min(allowanceMax, (usableSpace(this.directory) - reserveFor(size)) / 2)
-      allowance -= chunk.length
-      if (allowance < 0) {
-        const { mountPoint } = placeOf(root, this.directory.slice(root.length))
-        throw new Error(
-          `the mirror needs more room in ${mountPoint} on ${host}, which can spare only ${sizeText(usableSpace(this.directory))}. Free some space`,
-        )
-      }
-      yield chunk
-    }
+  #arrivingPass(round: string, pass: number): string {
+    return `${this.#journalOf(round)}/${pass}.part`
   }
+
+  #apply(pass: string, isDurable: boolean): Promise<void> {
+    const changes = fs.createReadStream(pass, { highWaterMark: 1 << 20 })
+    const target = { top: this.top, scratch: scratchOf(pass), isDurable }
+    return applyChanges(target, channelOf(changes)).finally(() => changes.destroy())
+  }
+}
+
+const scratchOf = (pass: string): string => `${pass}.scratch`
+
+/** The further names of renamed files would keep the blocks that a later pass frees. */
+const removeScratch = (pass: string): Promise<void> => removePaths([scratchOf(pass)].filter(fs.existsSync))
+
+/** Starts no program for an empty directory. */
+async function removeJournal(path: string): Promise<void> {
+  if (entriesOf(path).length > 0) await removePaths([path])
+  else if (fs.existsSync(path)) fs.rmdirSync(path)
 }
 
 /** Adds the message that ends the changes. */

@@ -1,5 +1,4 @@
 /** The owner's side of the mirror of one project: keeps the connection and the baseline, and sends a round at each call. Calls must not overlap. */
-import { randomBytes } from 'node:crypto'
 import { formatDuration } from 'registry/duration'
 import type { Millis } from 'registry/model'
 import type { MirrorProblem } from 'registry/ownership'
@@ -7,20 +6,27 @@ import { toBuffer } from '../../helper/protocol.ts'
 import { dataKeyOf } from '../../model/backups/snapshots.ts'
 import type { ContainerDetails, InspectedVolume } from '../../model/docker-shapes.ts'
 import { messageOf } from '../../model/errors.ts'
+import { settingsKey } from '../../model/failover/project-settings.ts'
+import { type TransferProgress, wasteDelay } from '../../model/failover/round-schedule.ts'
 import { manifestsTextOf } from '../backed-up-manifests.ts'
 import { dataIdentityOf } from '../backups/data-identities.ts'
 import type { RecoveryContext } from '../context.ts'
+import { CpuMeter } from '../cpu-meter.ts'
 import { crowdedMountOf, type MountCost } from '../crowded-mounts.ts'
-import { rootOwnerOf } from '../data-items.ts'
+import { type DataItem, rootOwnerOf } from '../data-items.ts'
 import { type Freezer, PauseTooLong } from '../freezer.ts'
-import { WriteOnceTree } from '../trees/write-once-tree.ts'
+import type { RoomNeed } from '../trees/room-need.ts'
+import { measureTree, type TreeSize } from '../trees/tree-size.ts'
 import { writersOf } from '../writers.ts'
-import type { ConfirmedData } from './confirmed-data.ts'
+import { Baseline } from './baseline.ts'
+import { type ConfirmedData, confirmedDataOf } from './confirmed-data.ts'
+import { MemoryBudget, NoMemoryForFiles } from './memory-budget.ts'
 import { MirrorCheck } from './mirror-check.ts'
-import { MirrorConnection } from './mirror-connection.ts'
+import { MirrorConnection, RoundInterrupted } from './mirror-connection.ts'
 import { MirrorRecords, type MirrorSources } from './mirror-records.ts'
 import { type Original, originalOf } from './originals.ts'
-import { type Baseline, Round } from './round.ts'
+import { NoRoomOnStandby } from './outbox.ts'
+import { Round } from './round.ts'
 import { type Greeting, secured } from './round-protocol.ts'
 import { type PlanWithData, type UnitPart, type UnitParts, unitPartsOf } from './unit-parts.ts'
 
@@ -40,8 +46,13 @@ export interface RoundOutcome {
   /** Undefined after a failure. `age` is the time since the round's moment. */
   confirmed?: { id: string; age: Millis } | undefined
   pause: Millis
-  /** The processor time. Undefined after a failure, and for a round that had to catch up or to examine all write-once files. */
+  /**
+   * The processor time. Undefined for a round that had to catch up or to examine all write-once files, and after a failure whose work the
+   * next round continues.
+   */
   cost?: Millis | undefined
+  /** Whether the link has failed after it has carried a part of the round. */
+  hasProgressed?: boolean
   problem?: Omit<MirrorProblem, 'since'> | undefined
 }
 
@@ -49,6 +60,14 @@ interface Session {
   /** Changes with the plan, the roles and the parts. */
   key: string
   connection: MirrorConnection
+}
+
+/** What one call of `send` has done so far. */
+interface Attempt {
+  pause: Millis
+  /** Whether the round has followed another round, and has examined only the usual files. */
+  isRoutine: boolean
+  costs: readonly MountCost[]
 }
 
 class DataReplaced extends Error {}
@@ -62,59 +81,81 @@ export class MirrorSender {
   readonly #context: RecoveryContext
   readonly #freezer: Freezer
   readonly #records: MirrorRecords
+  readonly #project: string
+  readonly #memory: MemoryBudget
   #session: Session | undefined
-  /** Outlasts the connection, so that the standby need not read its mirror again. */
-  #confirmed: { id: string; keys: string; baseline: Baseline; originals: readonly Original[] } | undefined
+  #baseline: Baseline | undefined
+  #originals: readonly Original[] = []
   #volumes: { plan: string; inspected: InspectedVolume[] } | undefined
   #check: MirrorCheck | undefined
   #lastPause: Millis | undefined
-  #lastCosts: readonly MountCost[] = []
+  /** How long the rounds since the last confirmation have taken. */
+  #unconfirmedWork: Millis = 0
+  /** After the standby has discarded a round, no data travels until the standby has this room, or until that waste is paid off. */
+  #awaitedRoom: { needs: RoomNeed[]; until: Millis } | undefined
   #cancellations = 0
 
-  constructor(context: RecoveryContext, freezer: Freezer, project: string) {
+  /** @param memory the senders of one process share it */
+  constructor(context: RecoveryContext, freezer: Freezer, project: string, memory = new MemoryBudget()) {
     this.#context = context
     this.#freezer = freezer
     this.#records = new MirrorRecords(context.files, project)
+    this.#project = project
+    this.#memory = memory
+  }
+
+  get progress(): TransferProgress {
+    return { waiting: this.#baseline?.waiting ?? 0, delivered: this.#baseline?.outbox.delivered ?? 0 }
   }
 
   /** Never fails. */
   async send(request: RoundRequest): Promise<RoundOutcome> {
+    const { clock } = this.#context
+    const meter = new CpuMeter()
+    const attempt: Attempt = { pause: 0, isRoutine: false, costs: [] }
+    const start = clock()
+    const progress = this.#baseline?.progress ?? 0
     try {
-      return await this.#send(request)
+      const { id, at } = await meter.measure(() => this.#send(request, attempt))
+      const text = this.#records.check?.difference
+      const problem = text === undefined ? undefined : ({ kind: 'repaired', text } as const)
+      const confirmed = { id, age: clock() - at }
+      return { confirmed, pause: attempt.pause, cost: attempt.isRoutine ? meter.total : undefined, problem }
     } catch (error) {
       this.cancel()
       this.#volumes = undefined
-      const kind = error instanceof DataReplaced ? 'replaced' : 'failing'
-      if (!(error instanceof PauseTooLong)) return { pause: 0, problem: { kind, text: messageOf(error) } }
-      this.#lastPause = error.limit
-      const crowded = await crowdedMountOf(this.#context, request.plan.project, this.#lastCosts, error.limit)
-      return { pause: error.limit, problem: { kind, text: pauseAdvice(error.limit, request.plan, crowded) } }
+      this.#unconfirmedWork += clock() - start
+      const hasProgressed = error instanceof RoundInterrupted && (this.#baseline?.progress ?? 0) !== progress
+      const isContinued = error instanceof RoundInterrupted && attempt.pause === 0
+      // Without memory, the next round repeats the reading on both hosts.
+      const cost = error instanceof NoMemoryForFiles ? clock() - start : isContinued ? undefined : meter.total
+      this.#discardWork(error)
+      const problem = await this.#problemOf(error, request.plan, attempt)
+      return { pause: attempt.pause, cost, hasProgressed, problem }
     }
   }
 
   /** Undefined unless this round is the last round. Read the result before the next round. */
   confirmedData(round: string): ConfirmedData | undefined {
-    if (this.#confirmed?.id !== round) return undefined
-    const { baseline, originals } = this.#confirmed
-    const parts = originals.map(({ item, mode }, part) => ({
-      path: item.place.path,
-      isCoarse: mode === 'write-once',
-      isDisposable: mode === 'disposable',
-      entries: baseline.trees[part] ?? [],
-    }))
-    return { seed: baseline.seed, parts }
+    return this.#baseline?.isAt(round) ? confirmedDataOf(this.#baseline, this.#originals) : undefined
   }
 
-  /** Ends the connection, and any round. */
+  /** Ends the connection, and any round. The next round continues the work. */
   cancel(): void {
     this.#cancellations++
     this.#session?.connection.close()
     this.#session = undefined
   }
 
-  async #send(request: RoundRequest): Promise<RoundOutcome> {
+  /** Also frees the memory and the spool. */
+  close(): void {
+    this.cancel()
+    this.#forgetBaseline()
+  }
+
+  /** @returns the ID of the round, and its moment on the monotonic clock */
+  async #send(request: RoundRequest, attempt: Attempt): Promise<{ id: string; at: Millis }> {
     const { clock } = this.#context
-    const usage = process.cpuUsage()
     const cancellations = this.#cancellations
     const parts = await this.#findParts(request)
     const greeting = this.#identify(request, parts.outer)
@@ -122,41 +163,77 @@ export class MirrorSender {
     const keys = JSON.stringify([greeting.parts, originals.map(({ mode }) => mode)])
     const key = JSON.stringify([request.plan.id, request.epoch, request.standby, keys, greeting.backupEpochs])
     const followsRound = this.#session?.key === key
-    if (cancellations !== this.#cancellations) throw new Error('the round was cancelled')
+    if (cancellations !== this.#cancellations) throw new RoundInterrupted('the round was cancelled')
     const connection = followsRound ? (this.#session as Session).connection : this.#connect(request, key)
     const baseline =
-      followsRound && this.#confirmed
-        ? this.#confirmed.baseline
-        : await this.#greet(connection, request, parts, originals, keys)
-    const whileQuiet = (work: (signal?: AbortSignal) => Promise<void>): Promise<Millis | undefined> =>
-      this.#whileQuiet(parts, originals, work)
+      followsRound && this.#baseline ? this.#baseline : await this.#greet(connection, request, parts, originals, keys)
+    const requireMemory = (bytes: number): void => this.#memory.require(this.#project, baseline.memory + bytes)
+    this.#originals = originals
+    await this.#requireAwaitedRoom(connection)
+    await baseline.describe(connection, () => requireMemory(0))
     const beginsCheck = request.mayCheck && this.#check === undefined && this.#isCheckDue()
     const extent = request.isThorough ? 'exact' : beginsCheck ? 'all' : 'changes'
-    const round = new Round(this.#context, { originals, connection, followsRound, extent, whileQuiet }, baseline)
-    this.#lastCosts = round.costs
-    await connection.call('begin')
+    const round = new Round(this.#context, {
+      originals,
+      connection,
+      baseline,
+      requireMemory,
+      followsRound,
+      extent,
+      whileQuiet: (items, work) => this.#whileQuiet(parts, items, work, attempt),
+    })
+    attempt.costs = round.costs
+    await baseline.begin(connection)
     const start = clock()
-    const { at, pause } = await round.run()
+    const at = await round.run()
     this.#identify(request, parts.outer)
     const inner = parts.all.filter((part) => !parts.outer.includes(part))
     const innerOrigins = Object.fromEntries(inner.map(({ key, item }) => [key, dataIdentityOf(this.#context, item).id]))
-    const id = await connection.call('commit', { delay: at - start, pause: Math.round(pause), innerOrigins })
-    this.#confirmed = { id, keys, baseline: round.baseline, originals }
-    for (const tree of baseline.writeOnceTrees.values()) tree.confirm()
-    if (beginsCheck) this.#check = new MirrorCheck()
-    if (request.mayCheck && (await this.#continueCheck(connection, originals, round.baseline)))
-      return this.#send({ ...request, mayCheck: false })
-    const { user, system } = process.cpuUsage(usage)
-    const text = this.#records.check?.difference
-    return {
-      confirmed: { id, age: clock() - at },
-      pause,
-      cost:
-        followsRound && (extent === 'changes' || baseline.writeOnceTrees.size === 0)
-          ? (user + system) / 1000
-          : undefined,
-      problem: text === undefined ? undefined : { kind: 'repaired', text },
-    }
+    const needs = baseline.outbox.remainingNeeds
+    const id = await connection.call('commit', {
+      delay: at - start,
+      pause: Math.round(attempt.pause),
+      innerOrigins,
+      needs,
+    })
+    baseline.confirm(id)
+    this.#unconfirmedWork = 0
+    attempt.isRoutine = followsRound && (extent === 'changes' || originals.every(({ mode }) => mode !== 'write-once'))
+    if (beginsCheck) this.#check = new MirrorCheck(baseline)
+    if (request.mayCheck && (await this.#continueCheck(connection, originals)))
+      return this.#send({ ...request, mayCheck: false }, attempt)
+    return { id, at }
+  }
+
+  /** Most failures leave the unconfirmed round to the next round. */
+  #discardWork(error: unknown): void {
+    if (error instanceof NoMemoryForFiles) this.#forgetBaseline()
+    if (!(error instanceof NoRoomOnStandby) || error.roundNeeds === undefined) return
+    this.#baseline?.giveUpRound()
+    this.#awaitedRoom = { needs: error.roundNeeds, until: this.#context.clock() + wasteDelay(this.#unconfirmedWork) }
+    this.#unconfirmedWork = 0
+  }
+
+  async #requireAwaitedRoom(connection: MirrorConnection): Promise<void> {
+    const awaited = this.#awaitedRoom
+    const refusal = awaited && this.#context.clock() < awaited.until && (await connection.askForRoom(awaited.needs))
+    if (refusal) throw new NoRoomOnStandby(refusal)
+    this.#awaitedRoom = undefined
+  }
+
+  async #problemOf(error: unknown, plan: PlanWithData, { costs }: Attempt): Promise<RoundOutcome['problem']> {
+    if (error instanceof DataReplaced) return { kind: 'replaced', text: error.message }
+    if (error instanceof NoMemoryForFiles) return { kind: 'failing', text: memoryAdvice(this.#context.host, error) }
+    if (!(error instanceof PauseTooLong)) return { kind: 'failing', text: messageOf(error) }
+    const crowded = await crowdedMountOf(this.#context, plan.project, costs, error.limit)
+    return { kind: 'failing', text: pauseAdvice(error.limit, plan, crowded) }
+  }
+
+  #forgetBaseline(): void {
+    this.#baseline?.outbox.clear()
+    this.#baseline = undefined
+    this.#check = undefined
+    this.#memory.release(this.#project)
   }
 
   async #findParts({ plan }: RoundRequest): Promise<UnitParts> {
@@ -200,7 +277,7 @@ export class MirrorSender {
     return this.#session.connection
   }
 
-  /** @returns what the mirror has */
+  /** @returns the former baseline if it still describes the mirror, and otherwise an empty baseline */
   async #greet(
     connection: MirrorConnection,
     request: RoundRequest,
@@ -208,29 +285,33 @@ export class MirrorSender {
     originals: readonly Original[],
     keys: string,
   ): Promise<Baseline> {
-    const id = await connection.call('greet', {
+    if (this.#baseline?.keys !== keys) {
+      this.#forgetBaseline()
+      this.#awaitedRoom = undefined
+    }
+    const greeting: Greeting = {
       ...this.#identify(request, outer),
       rootOwner: await rootOwnerOf(this.#context),
       manifests: outer.map(({ item }) => manifestsTextOf(this.#context.root, request.plan.project, [item]) ?? null),
-    })
-    if (this.#confirmed?.id === id && this.#confirmed.keys === keys) return this.#confirmed.baseline
-    this.#confirmed = undefined
-    this.#check = undefined
-    const baseline: Baseline = { seed: randomBytes(8).toString('hex'), trees: [], writeOnceTrees: new Map() }
-    for (const [part, { mode }] of originals.entries()) {
-      const described = await connection.describe(part, baseline.seed, mode === 'write-once')
-      if (mode === 'write-once') baseline.writeOnceTrees.set(part, new WriteOnceTree(described))
-      baseline.trees.push(baseline.writeOnceTrees.get(part)?.entries ?? described)
+      interrupted: this.#baseline?.interruptedWork ?? {},
     }
-    return baseline
+    let report = await connection.greet(greeting)
+    if (report.journalFailure && (await connection.call('abandonJournal', await sizesOf(originals, connection.signal))))
+      report = await connection.greet(greeting)
+    if (report.journalFailure) throw new Error(report.journalFailure)
+    if (this.#baseline?.follow(report)) return this.#baseline
+    this.#forgetBaseline()
+    this.#baseline = new Baseline(this.#context, keys, originals, report)
+    return this.#baseline
   }
 
+  /** Adds the pause to the attempt. @returns false if a container has started or stopped meanwhile */
   async #whileQuiet(
     { all }: UnitParts,
-    originals: readonly Original[],
+    items: readonly DataItem[],
     work: (signal?: AbortSignal) => Promise<void>,
-  ): Promise<Millis | undefined> {
-    const items = originals.filter(({ isFrozen }) => isFrozen).map(({ item }) => item)
+    attempt: Attempt,
+  ): Promise<boolean> {
     const findWriters = writersOf(this.#context, items).find
     const signatureOf = (writers: readonly ContainerDetails[]): string =>
       `${writers.map(({ Id, State }) => `${Id} ${State.Status} ${State.StartedAt}`).sort()}`
@@ -243,10 +324,12 @@ export class MirrorSender {
         ? work().then(() => 0)
         : this.#freezer.whileFrozen({ containers, limit, expected, keepsHealth: true }, work),
     ])
-    const hasChanged = signatureOf(await findWriters()) !== signatureOf(writers)
+    const pause =
+      result.status === 'fulfilled' ? result.value : result.reason instanceof PauseTooLong ? result.reason.limit : 0
+    attempt.pause += pause
+    if (pause > 0) this.#lastPause = pause
     if (result.status === 'rejected') throw result.reason
-    if (result.value > 0) this.#lastPause = result.value
-    return hasChanged ? undefined : result.value
+    return signatureOf(await findWriters()) === signatureOf(writers)
   }
 
   #isCheckDue(): boolean {
@@ -257,13 +340,9 @@ export class MirrorSender {
   }
 
   /** @returns whether the mirror needs a repair */
-  async #continueCheck(
-    connection: MirrorConnection,
-    originals: readonly Original[],
-    baseline: Baseline,
-  ): Promise<boolean> {
+  async #continueCheck(connection: MirrorConnection, originals: readonly Original[]): Promise<boolean> {
     const { now, log } = this.#context
-    const differences = await this.#check?.step(connection, originals, baseline)
+    const differences = await this.#check?.step(connection, originals)
     if (differences === undefined) return false
     this.#check = undefined
     if (differences.length === 0) {
@@ -271,7 +350,7 @@ export class MirrorSender {
       return false
     }
     const directories = await connection.call('setAside', differences)
-    this.#confirmed = undefined
+    this.#forgetBaseline()
     const names = differences
       .slice(0, namedDifferencesMax)
       .map(([part, path]) => `${toBuffer(path).toString() || '/'} in ${originals[part]?.item.title}`)
@@ -296,6 +375,16 @@ export async function noteSources(context: RecoveryContext, plan: PlanWithData, 
     context.log('warn', `cannot record the directories of project ${plan.project}: ${messageOf(error)}`)
   }
 }
+
+async function sizesOf(originals: readonly Original[], signal: AbortSignal): Promise<TreeSize[]> {
+  const sizes: TreeSize[] = []
+  for (const { top, excluded, mode } of originals)
+    sizes.push(mode === 'disposable' ? { bytes: 0, entries: 1 } : await measureTree(top, excluded, signal))
+  return sizes
+}
+
+const memoryAdvice = (host: string, { message }: NoMemoryForFiles): string =>
+  `${host} ${message}, which is too little for the list of the project's files. Give ${host} more memory, delete files, or mark caches as disposable in ${settingsKey}.data`
 
 function pauseAdvice(limit: Millis, { data }: PlanWithData, crowdedMount: string | undefined): string {
   const text = `reading the changed files would pause the services for more than ${formatDuration(limit)}`

@@ -1,27 +1,34 @@
 /** The standby's end of one connection from the owner. */
-import { randomBytes } from 'node:crypto'
+import { once } from 'node:events'
 import fs from 'node:fs'
 import type { Duplex } from 'node:stream'
 import type { Millis } from 'registry/model'
 import { type CallRequest, dispatch } from '../../helper/calls.ts'
-import { Channel } from '../../helper/channel.ts'
+import { Channel, ChannelClosed } from '../../helper/channel.ts'
 import type { InspectedVolume } from '../../model/docker-shapes.ts'
 import type { RecoveryContext } from '../context.ts'
 import { rootOwnerOf } from '../data-items.ts'
 import { flushFileSystem, flushFiles } from '../programs.ts'
 import type { BlockSums } from '../trees/block-sums.ts'
-import { describeCopy, examineInCopy, openInCopy, sumsOf } from './copy-reading.ts'
+import { noNeed, type RoomNeed } from '../trees/room-need.ts'
+import type { TreeSize } from '../trees/tree-size.ts'
+import { CopyDescription } from './copy-description.ts'
+import { examineInCopy, openInCopy, sumsOf } from './copy-reading.ts'
 import { adoptOldData } from './first-copies.ts'
-import type { Mirror } from './mirror.ts'
+import type { IncomingRound } from './incoming-round.ts'
+import { type Mirror, NoRoomForJournal } from './mirror.ts'
 import { copyDirectoryOf, MirrorCopy } from './mirror-copy.ts'
+import { shortageOf, wouldFitInstead } from './mirror-room.ts'
 import type {
   DescribedEntry,
   ExaminedEntry,
   FileRange,
   Greeting,
   MirrorOperations,
+  PassHeader,
   RoundSender,
   RoundSummary,
+  StandbyReport,
 } from './round-protocol.ts'
 import { setCopyAside, setFilesAside } from './set-aside.ts'
 import { futureVolumes, type PlanWithData, type UnitPart, unitPartsOf } from './unit-parts.ts'
@@ -35,17 +42,8 @@ export interface ExpectedRounds {
   mayReuseData: boolean
 }
 
-interface OpenRound {
-  id: string
-  beganAt: Millis
-  /** False for an incomplete mirror. */
-  hasJournal: boolean
-  passes: number
-  bytes: number
-}
-
-/** In bytes of JSON, roughly. */
-const pageSize = 4e6
+/** Other programs write too, so the room is measured again after this many bytes. */
+const roomCheckStep = 8e6
 
 /** Answers until the connection ends, or the signal fires. Never fails. */
 export async function serveRounds(
@@ -86,8 +84,10 @@ class MirrorSession implements MirrorOperations {
   #parts: (UnitPart & { copy: MirrorCopy })[] = []
   #volumes: InspectedVolume[] = []
   #backupEpochs: Greeting['backupEpochs'] = {}
-  #entries: AsyncIterator<DescribedEntry> | undefined
-  #round: OpenRound | undefined
+  /** The round that this connection has begun or continued, and the time of that call. */
+  #round: { incoming: IncomingRound; beganAt: Millis } | undefined
+  /** Set if the greeting has ended at a journal that does not fit. */
+  #stuckCopies: MirrorCopy[] | undefined
   /** Whether the owner relies on a round of the mirror. */
   #hasMoment = false
 
@@ -106,7 +106,39 @@ class MirrorSession implements MirrorOperations {
     this.#closing = closing
   }
 
-  async greet(greeting: Greeting): Promise<string | null> {
+  async greet(greeting: Greeting): Promise<StandbyReport | string | null> {
+    const mirror = this.#mirror
+    const { interrupted } = greeting
+    if (interrupted === undefined) return this.#prepare(greeting).then(() => mirror.moment?.id ?? null)
+    try {
+      await this.#prepare(greeting)
+    } catch (error) {
+      if (error instanceof NoRoomForJournal) return { moment: undefined, journalFailure: error.message }
+      throw error
+    }
+    return {
+      moment: mirror.moment?.id,
+      received: interrupted.round === undefined ? undefined : mirror.findRound(interrupted.round)?.received,
+      isDescribing: interrupted.seed !== undefined && interrupted.seed === mirror.description?.settings.seed,
+    }
+  }
+
+  /** Until then, the mirror needs only some room to be complete again, which is better than no mirror. */
+  async abandonJournal(sizes: TreeSize[]): Promise<boolean> {
+    const { log } = this.#context
+    const mirror = this.#mirror
+    if (!this.#stuckCopies || !(await wouldFitInstead(this.#stuckCopies, sizes, this.#closing))) return false
+    log(
+      'warn',
+      `${mirror.project}: the last round does not fit, but the present data does. The next round compares all files`,
+    )
+    mirror.invalidate()
+    await mirror.settle()
+    return true
+  }
+
+  /** Gives each part of the greeting its copy. */
+  async #prepare(greeting: Greeting): Promise<void> {
     const context = this.#context
     const { root, host } = context
     const { plan, mayReuseData } = this.#expected
@@ -127,9 +159,12 @@ class MirrorSession implements MirrorOperations {
     )
     const { takeover, copies: former } = mirror.records.mirror
     await mirror.removeCopies((path) => !takeover && directories.get(path) === former[path]?.directory)
-    await mirror.settle()
+    await mirror.settle().catch((error) => {
+      this.#stuckCopies = [...directories.values()].map((directory) => new MirrorCopy(context, directory))
+      throw error
+    })
     const { copies, moment } = mirror.records.mirror
-    if (JSON.stringify(moment?.backupEpochs) !== JSON.stringify(greeting.backupEpochs)) mirror.invalidate()
+    if (moment && JSON.stringify(moment.backupEpochs) !== JSON.stringify(greeting.backupEpochs)) mirror.invalidate()
     this.#backupEpochs = greeting.backupEpochs
     this.#parts = []
     for (const [at, part] of outer.entries()) {
@@ -148,32 +183,38 @@ class MirrorSession implements MirrorOperations {
     }
     await adoptOldData(context, mirror, this.#parts, mayReuseData)
     this.#hasMoment = mirror.moment !== undefined
-    return mirror.moment?.id ?? null
   }
 
-  async describe(part: number, seed: string | null): Promise<void> {
-    this.#entries = describeCopy(this.#copyOf(part).top, seed)[Symbol.asyncIterator]()
+  async describe(part: number, seed: string | null, options?: { isCoarse: boolean }): Promise<void> {
+    const { top } = this.#copyOf(part)
+    const present = this.#mirror.description?.settings
+    if (options && present?.top === top && present.seed === seed) return
+    await this.#mirror.beginDescription(new CopyDescription({ top, seed, isCoarse: options?.isCoarse === true }))
   }
 
-  async nextEntries(): Promise<DescribedEntry[]> {
-    const page: DescribedEntry[] = []
-    for (let size = 0; size < pageSize && !this.#closing.aborted;) {
-      const { done, value } = (await this.#entries?.next()) ?? { done: true }
-      if (done) break
-      page.push(value)
-      size += 200 + value[1].size / 400
-    }
-    return page
+  /** Gives up its turn when the connection is replaced or refused. */
+  async nextEntries(page?: number): Promise<DescribedEntry[]> {
+    const { description } = this.#mirror
+    if (description === undefined) throw new Error('no description has begun')
+    const ending = new AbortController()
+    const closed = once(this.#closing, 'abort', ending).then(() => Promise.reject(this.#closing.reason))
+    const entries = description.page(page).catch((error) => {
+      if (this.#mirror.description === description) this.#mirror.stopReading()
+      throw error
+    })
+    return Promise.race([entries, closed]).finally(() => ending.abort())
   }
 
   examine(part: number, paths: string[]): Promise<(ExaminedEntry | null)[]> {
-    return examineInCopy(this.#copyOf(part).top, paths)
+    return examineInCopy(this.#copyOf(part).top, paths, this.#closing)
   }
 
   async checksums(seed: string, ranges: FileRange[]): Promise<BlockSums[]> {
     const results: BlockSums[] = []
-    for (const [part, path, first, end] of ranges)
-      results.push(await sumsOf(openInCopy(this.#copyOf(part).top, path), seed, [first, end]))
+    for (const [part, path, first, end] of ranges) {
+      const file = openInCopy(this.#copyOf(part).top, path)
+      results.push(await sumsOf(file, seed, { regions: [first, end], signal: this.#closing }))
+    }
     return results
   }
 
@@ -190,45 +231,82 @@ class MirrorSession implements MirrorOperations {
     return directories
   }
 
-  async begin(): Promise<void> {
+  async begin(continued?: string | null): Promise<string> {
+    const { host, now } = this.#context
+    const mirror = this.#mirror
     if (this.#parts.length === 0) throw new Error('the round has no greeting')
-    await this.#mirror.settle()
+    await mirror.settle()
     await this.#requireSamePlaces()
-    const hasJournal = this.#mirror.records.mirror.moment !== undefined
-    if (this.#hasMoment && !hasJournal) throw new Error(`the mirror on ${this.#context.host} has become incomplete`)
-    const id = randomBytes(8).toString('hex')
-    this.#round = { id, beganAt: this.#context.now(), hasJournal, passes: 0, bytes: 0 }
+    if (this.#hasMoment && !mirror.records.mirror.moment) throw new Error(`the mirror on ${host} has become incomplete`)
+    const incoming = continued ? mirror.findRound(continued) : await mirror.beginRound()
+    if (incoming === undefined) throw new Error(`${host} has discarded the interrupted round`)
+    this.#round = { incoming, beganAt: now() }
+    return incoming.id
   }
 
-  async change(part: number): Promise<void> {
-    const round = this.#openRound
-    const copy = this.#copyOf(part)
-    const reserved = round.bytes
+  async findShortage(needs: RoomNeed[]): Promise<string | undefined> {
+    return this.#shortageOf(needs)
+  }
+
+  async change(part: number, header?: PassHeader): Promise<string | undefined> {
+    const { incoming } = this.#openRound
     const frames = this.#channel.frames()
-    async function* counted(): AsyncIterable<Buffer> {
-      for await (const frame of frames) {
-        round.bytes += frame.length
-        yield frame
-      }
+    const shortage = header && this.#shortageOf(header.needs)
+    try {
+      if (shortage === undefined)
+        await incoming.receive(
+          this.#copyOf(part),
+          header ? frames : this.#whileRoomLasts(part, frames),
+          header?.offset ?? 0,
+        )
+    } catch (error) {
+      if (!(error instanceof ChannelClosed)) await this.#mirror.discardUnconfirmed()
+      throw error
     }
-    if (round.hasJournal) await copy.journal(round.id, ++round.passes, counted(), reserved)
-    else await copy.applyDirectly(round.id, ++round.passes, counted())
+    if (shortage === undefined) return undefined
+    await this.#mirror.discardUnconfirmed()
+    for await (const _ of frames);
+    return shortage
   }
 
-  async commit({ delay, pause, innerOrigins }: RoundSummary): Promise<string> {
-    const { id, beganAt, hasJournal, bytes } = this.#openRound
+  async commit({ delay, pause, innerOrigins, needs = [] }: RoundSummary): Promise<string> {
+    const { incoming, beganAt } = this.#openRound
+    const { id, hasJournal, bytes } = incoming
     const { plan, epoch } = this.#expected.sender
-    const { records } = this.#mirror
     for (const { copy } of hasJournal ? [] : this.#parts) await flushFileSystem(copy.directory)
+    // Other programs may have filled the disk since the last pass.
+    const shortage = this.#shortageOf(needs)
+    if (shortage !== undefined) {
+      await this.#mirror.discardUnconfirmed()
+      throw new Error(shortage)
+    }
     this.#closing.throwIfAborted()
     const at = Math.floor(Math.min(beganAt + Number(delay), this.#context.now()))
-    records.saveMirror({
-      ...records.mirror,
-      moment: { id, plan, epoch, backupEpochs: this.#backupEpochs, at, innerOrigins, pause, bytes },
-    })
-    this.#round = undefined
+    this.#mirror.confirm({ id, plan, epoch, backupEpochs: this.#backupEpochs, at, innerOrigins, pause, bytes })
     this.#hasMoment = true
     return id
+  }
+
+  #shortageOf(needs: readonly RoomNeed[]): string | undefined {
+    const copies = this.#parts.map(({ copy }) => copy)
+    return shortageOf(this.#context, copies, needs)
+  }
+
+  /** For an owner of release 0.9.0, which does not tell the size of a pass. */
+  async *#whileRoomLasts(part: number, chunks: AsyncIterable<Buffer>): AsyncIterable<Buffer> {
+    const { incoming } = this.#openRound
+    let size = incoming.hasJournal ? incoming.bytes : 0
+    let checkedSize = 0
+    for await (const chunk of chunks) {
+      size += chunk.length
+      if (size > checkedSize) {
+        const needs = this.#parts.map((_, at) => (at === part ? { ...noNeed, bytes: size + roomCheckStep } : noNeed))
+        const shortage = this.#shortageOf(needs)
+        if (shortage !== undefined) throw new Error(shortage)
+        checkedSize = size + roomCheckStep / 2
+      }
+      yield chunk
+    }
   }
 
   /** A takeover renames the copies, which fails after a new link or mount on their paths. The next greeting begins new copies. */
@@ -241,8 +319,8 @@ class MirrorSession implements MirrorOperations {
     throw new Error(`a mount of the unit leads to another place on ${this.#context.host} than before`)
   }
 
-  get #openRound(): OpenRound {
-    if (this.#round === undefined) throw new Error('no round has begun')
+  get #openRound(): { incoming: IncomingRound; beganAt: Millis } {
+    if (!this.#round || this.#round.incoming !== this.#mirror.unconfirmed) throw new Error('no round has begun')
     return this.#round
   }
 

@@ -19,8 +19,8 @@ export interface Original {
   /** Whether each new or deleted entry updates the ctime of its directory. */
   hasReliableDirectories: boolean
   mayHaveReflinks: boolean
-  /** False for data with a mode, and if the user has turned the pause off. */
-  isFrozen: boolean
+  /** False for disposable data, and if the user has turned the pause off. Of write-once data, only the edited files need the pause. */
+  mayPause: boolean
 }
 
 /** In bytes. Linux allows 4,095, which must include the directory of the mirror. */
@@ -42,7 +42,7 @@ export function originalOf(context: RecoveryContext, { item }: UnitPart, { all }
     hasReliableTimes: hasReliableTimes(place),
     hasReliableDirectories: reliableDirectories.test(place.fileSystem) && place.mountsBelow.length === 0,
     mayHaveReflinks: ['xfs', 'btrfs'].includes(place.fileSystem),
-    isFrozen: mode === undefined && included.some(({ job }) => job.pauseMax > 0),
+    mayPause: mode !== 'disposable' && included.some(({ job }) => job.pauseMax > 0),
   }
 }
 

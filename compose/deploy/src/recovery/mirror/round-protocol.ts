@@ -1,7 +1,7 @@
 /**
  * How an owner talks to the mirror on its standby: TLS with the key of the unit's plan, to a TCP port in the private network. The owner sends
  * `[operation, ...arguments]`, perhaps followed by frames, and receives `{ result }` or `{ error }`. An error ends the connection.
- * The two hosts may be of different releases, so never change a released operation.
+ * The two hosts may be one release apart. Release 0.9.0 sends none of the optional arguments, and ignores them.
  */
 import { createHmac } from 'node:crypto'
 import type { Duplex } from 'node:stream'
@@ -9,7 +9,9 @@ import type { TLSSocket } from 'node:tls'
 import type { Millis } from 'registry/model'
 import { acceptWithKey, connectWithKey } from '../peers/peer-connections.ts'
 import type { BlockSums } from '../trees/block-sums.ts'
+import type { RoomNeed } from '../trees/room-need.ts'
 import type { Metadata } from '../trees/tree.ts'
+import type { TreeSize } from '../trees/tree-size.ts'
 
 /** Only a connection with all these values gets the standby's key. */
 export interface RoundSender {
@@ -27,12 +29,45 @@ export interface Greeting {
   rootOwner: string
   /** The result of `manifestsTextOf` for each part. */
   manifests: (string | null)[]
+  interrupted?: InterruptedWork
+}
+
+/** What the owner would like to continue. */
+export interface InterruptedWork {
+  /** The ID of an unconfirmed round. */
+  round?: string | undefined
+  /** The seed of an unfinished description. */
+  seed?: string | undefined
+}
+
+export interface StandbyReport {
+  /** The ID of the round that the mirror has. Undefined if the mirror is incomplete. */
+  moment: string | undefined
+  /** Set if the standby can continue the unconfirmed round. */
+  received?: ReceivedChanges | undefined
+  /** Whether the standby can continue the description. */
+  isDescribing?: boolean
+  /** Set if the journal of the confirmed round does not fit on the disk. Only `abandonJournal` may follow. */
+  journalFailure?: string
+}
+
+/** The complete passes of a round, and the bytes of the next pass. */
+export interface ReceivedChanges {
+  passes: number
+  bytes: number
+}
+
+export interface PassHeader {
+  /** The bytes of this pass that the standby has already. */
+  offset: number
+  /** By part, what the standby needs for this pass, and to apply its journal. */
+  needs: RoomNeed[]
 }
 
 export type DescribedEntry = [paths: string[], metadata: Metadata, sums: BlockSums]
 
-/** `names` is empty except for a directory. */
-export type ExaminedEntry = [metadata: Metadata, names: string[]]
+/** `names` is empty except for a directory. `links` is the number of hard links. */
+export type ExaminedEntry = [metadata: Metadata, names: string[], links?: number]
 
 /** The regions of a file from `first` to before `end`. */
 export type FileRange = [part: number, path: string, first: number, end: number]
@@ -43,23 +78,30 @@ export interface RoundSummary {
   pause: Millis
   /** The IDs of the mounted directories inside the parts, by their keys. */
   innerOrigins: Record<string, string>
+  /** By part, what the standby needs to apply its journal. */
+  needs?: RoomNeed[]
 }
 
 export interface MirrorOperations {
-  /** Comes first. @returns the ID of the round that the mirror has; null if the mirror is incomplete */
-  greet(greeting: Greeting): Promise<string | null>
-  /** Reads the copy of a part. `nextEntries` returns the result. @param seed null leaves the checksums empty */
-  describe(part: number, seed: string | null): Promise<void>
-  /** Empty at the end. */
-  nextEntries(): Promise<DescribedEntry[]>
+  /** Comes first. @returns only the report's `moment`, or null, unless the greeting has `interrupted` */
+  greet(greeting: Greeting): Promise<StandbyReport | string | null>
+  /** Gives up the moment if a mirror of originals with these sizes would fit. @returns whether the mirror can get rounds again */
+  abandonJournal(sizes: TreeSize[]): Promise<boolean>
+  /** Reads the copy of a part, also while no owner is connected. `nextEntries` returns the result. @param seed null leaves the checksums empty */
+  describe(part: number, seed: string | null, options?: { isCoarse: boolean }): Promise<void>
+  /** Empty at the end. @param page counts from 0. The last page can be repeated */
+  nextEntries(page?: number): Promise<DescribedEntry[]>
   /** Reads only these entries of the copy. Null stands for a missing entry. */
   examine(part: number, paths: string[]): Promise<(ExaminedEntry | null)[]>
   checksums(seed: string, ranges: FileRange[]): Promise<BlockSums[]>
   /** Copies these files to where `prune` finds them, and declares the mirror incomplete. @returns the directories of the copies */
   setAside(files: [part: number, path: string][]): Promise<string[]>
-  begin(): Promise<void>
-  /** The frames have the changes of one pass. */
-  change(part: number): Promise<void>
+  /** @param continued the ID of an unconfirmed round @returns the ID of the round */
+  begin(continued?: string | null): Promise<string | undefined>
+  /** @param needs by part @returns why the standby lacks that room */
+  findShortage(needs: RoomNeed[]): Promise<string | undefined>
+  /** The frames have the changes of one pass. @returns why the standby lacks the room for the pass, which ends the round */
+  change(part: number, header?: PassHeader): Promise<string | undefined>
   /** Returns when the round is on the disk. @returns the ID of the round */
   commit(summary: RoundSummary): Promise<string>
 }

@@ -1,54 +1,68 @@
-/** Holds the changes that a pass finds during a pause, because the pause must not wait for the network. What does not fit in memory goes to a file without a name. */
+/** Holds the passes of a pause, because the pause must not wait for the network. What does not fit in memory goes to a file without a name. */
 import { randomBytes } from 'node:crypto'
 import fs from 'node:fs'
 import { sizeText } from '../../model/data-places.ts'
 import type { RecoveryContext } from '../context.ts'
-import type { Sink } from '../trees/changes.ts'
 
-const chunkSize = 256 * 1024
+/** The bytes themselves, or their place in the file. */
+export type Spooled = Buffer | { position: number; length: number }
+
+const inMemoryMax = 32e6
 
 export class Spool {
   readonly #context: RecoveryContext
-  readonly #spareMemory: { bytes: number }
-  readonly #chunks: Buffer[] = []
+  #inMemory = 0
   #file: number | undefined
   #fileSize = 0
 
-  /** @param spareMemory the spools of one pause share it */
-  constructor(context: RecoveryContext, spareMemory: { bytes: number }) {
+  constructor(context: RecoveryContext) {
     this.#context = context
-    this.#spareMemory = spareMemory
   }
 
-  readonly add: Sink = async (bytes) => {
+  add(bytes: Buffer): Spooled {
     const { files, host, usableSpace } = this.#context
-    if (this.#file === undefined && bytes.length <= this.#spareMemory.bytes) {
-      this.#spareMemory.bytes -= bytes.length
-      return void this.#chunks.push(bytes)
+    if (this.#inMemory + bytes.length <= inMemoryMax) {
+      this.#inMemory += bytes.length
+      return bytes
     }
     if (usableSpace(files.directory) < bytes.length)
-      throw new Error(`${host} has no room for more than ${sizeText(this.#fileSize)} of changes. Free some space`)
+      throw new Error(
+        `${host} has no room for more than ${sizeText(this.#fileSize + inMemoryMax)} of changes. Free some space`,
+      )
     if (this.#file === undefined) {
       const path = `${files.directory}/spool-${randomBytes(8).toString('hex')}`
       this.#file = fs.openSync(path, 'wx+', 0o600)
       fs.unlinkSync(path)
     }
-    fs.writeFileSync(this.#file, bytes)
+    const position = this.#fileSize
+    for (let done = 0; done < bytes.length;)
+      done += fs.writeSync(this.#file, bytes, done, bytes.length - done, position + done)
     this.#fileSize += bytes.length
+    return { position, length: bytes.length }
   }
 
-  async drainTo(sink: Sink): Promise<void> {
-    for (const chunk of this.#chunks.splice(0)) await sink(chunk)
-    for (let position = 0; this.#file !== undefined && position < this.#fileSize;) {
-      const chunk = Buffer.allocUnsafe(chunkSize)
-      const length = fs.readSync(this.#file, chunk, 0, chunkSize, position)
-      position += length
-      await sink(chunk.subarray(0, length))
-    }
+  read(spooled: Spooled): Buffer {
+    if (Buffer.isBuffer(spooled)) return spooled
+    const bytes = Buffer.allocUnsafe(spooled.length)
+    if (fs.readSync(this.#file as number, bytes, 0, bytes.length, spooled.position) < bytes.length)
+      throw new Error('the file with the changes of the pause is damaged')
+    return bytes
   }
 
-  close(): void {
+  /** Call in the order of `add`. */
+  release(spooled: Spooled): void {
+    if (Buffer.isBuffer(spooled)) this.#inMemory -= spooled.length
+    else if (spooled.position + spooled.length === this.#fileSize) this.#closeFile()
+  }
+
+  clear(): void {
+    this.#inMemory = 0
+    this.#closeFile()
+  }
+
+  #closeFile(): void {
     if (this.#file !== undefined) fs.closeSync(this.#file)
     this.#file = undefined
+    this.#fileSize = 0
   }
 }

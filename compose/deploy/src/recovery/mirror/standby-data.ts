@@ -133,11 +133,13 @@ export class StandbyData {
     this.refuseRounds(plan.project)
     this.proofOf(plan.project).pause()
     return mirror.inTurn(async () => {
+      mirror.stopReading()
       const takeMoment = ({ at }: MirrorMoment): Promise<Millis> =>
         takeMirror(this.#context, mirror, plan, epoch).then(() => at)
       const choice = await this.#chooseMirror(mirror, plan, request)
       if (choice && !choice.isFallback) return takeMoment(choice.moment)
       if (lastCopy && 'round' in lastCopy) throw new Error('the mirror lacks the last round')
+      await mirror.discardUnconfirmed()
       await removeUnpacked(this.#context, plan.project)
       let backupAt: Millis
       try {

@@ -19,13 +19,21 @@ export interface ChangedBlocks {
   bytes: Buffer | undefined
 }
 
+interface ReadRegion {
+  region: number
+  /** Undefined for zeros. */
+  sum: string | undefined
+  /** The differences from the copy, in the order of their positions. */
+  changes: ChangedBlocks[]
+}
+
 export interface FileReading {
   file: number
   /** If the file shrinks meanwhile, the rest counts as zeros. */
   size: number
   /** The first region, and the region after the last. Default: the whole file. */
   regions?: readonly [number, number]
-  /** Whether the checksums are those of `coarseSums`, so that a changed region differs in all of its blocks. */
+  /** Whether the checksums are those of `coarseSums`, against which a changed region differs in all of its blocks. */
   isCoarse?: boolean | undefined
   signal?: AbortSignal | undefined
 }
@@ -36,7 +44,9 @@ const blocksPerRegion = 64
 export const regionSize = blockSize * blocksPerRegion
 /** To read fewer zeros is cheaper than to ask for the holes. */
 const readableHolesMax = 64e6
+const coarseLength = 12
 
+const zeros = Buffer.alloc(blockSize)
 const content = Buffer.alloc(regionSize)
 const blocks = Array.from({ length: blocksPerRegion }, (_, at) =>
   content.subarray(at * blockSize, (at + 1) * blockSize),
@@ -47,39 +57,40 @@ const presentBytes = Buffer.from(present.buffer)
 const formerBytes = Buffer.from(former.buffer)
 let library: ReturnType<typeof xxhash> | undefined
 
+/** @param seed hexadecimal. Checksums are comparable only if they have the same seed @returns the checksums of exactly the bytes that were read */
+export async function readSums(seed: string, reading: FileReading): Promise<BlockSums> {
+  const sums: Record<number, string> = {}
+  for await (const { region, sum } of readRegions(seed, reading)) if (sum !== undefined) sums[region] = sum
+  return sums
+}
+
 /**
- * @param seed hexadecimal. Checksums are comparable only if they have the same seed
- * @param before the checksums of the copy
- * @param onChange gets the differences, in the order of their positions
- * @returns the checksums of exactly the bytes that were read
+ * Leaves out some of the regions that have only zeros in both the file and the copy.
+ * @param before the checksums of the copy, fine or coarse. Without them, no region has changes
  */
-export async function readSums(
-  seed: string,
-  reading: FileReading,
-  before: BlockSums = {},
-  onChange?: (change: ChangedBlocks) => Promise<void>,
-): Promise<BlockSums> {
+export async function* readRegions(seed: string, reading: FileReading, before?: BlockSums): AsyncIterable<ReadRegion> {
   library ??= xxhash()
   const { h64Raw } = await library
   const key = BigInt(`0x${seed}`)
-  const sumOfZeros = h64Raw(Buffer.alloc(blockSize), key)
-  const sums: Record<number, string> = {}
-  for (const region of await regionsToRead(reading, before)) {
+  const sumOfZeros = h64Raw(zeros, key)
+  for (const region of await regionsToRead(reading, before ?? {})) {
     if (isTurnOver()) await nextTurn()
     reading.signal?.throwIfAborted()
     const length = load(reading, region * regionSize)
     const count = Math.ceil(length / blockSize)
     for (let at = 0; at < count; at++) present[at] = h64Raw(blocks[at] as Buffer, key) ^ sumOfZeros
     const fine = present.subarray(0, count).some(Boolean) ? presentBytes.toString('base64', 0, count * 8) : undefined
-    const text = fine !== undefined && reading.isCoarse ? coarseSum(fine) : fine
-    if (text === before[region] && text !== undefined) sums[region] = before[region] as string
-    else if (text !== undefined) sums[region] = text
-    if (text === before[region] || onChange === undefined) continue
-    if (reading.isCoarse && region in before) for (let at = 0; at < count; at++) former[at] = ~(present[at] as bigint)
-    else formerBytes.fill(0).write(before[region] ?? '', 'base64')
-    for (const change of changesIn(region * regionSize, length)) await onChange(change)
+    const sum = fine !== undefined && reading.isCoarse ? coarseSum(fine) : fine
+    const known = before?.[region]
+    // The former string is in the old generation of the heap already.
+    if (sum === known) yield { region, sum: known, changes: [] }
+    else if (!before || isSameSum(fine, known)) yield { region, sum, changes: [] }
+    else {
+      if (known && isCoarseSum(known)) for (let at = 0; at < count; at++) former[at] = ~(present[at] as bigint)
+      else formerBytes.fill(0).write(known ?? '', 'base64')
+      yield { region, sum, changes: changesIn(region * regionSize, length) }
+    }
   }
-  return sums
 }
 
 /** One checksum for each region, which takes a twentieth of the memory. */
@@ -89,7 +100,15 @@ export function coarseSums(sums: BlockSums): BlockSums {
   return coarse
 }
 
-const coarseSum = (text: string): string => hash('sha256', text, 'base64').slice(0, 12)
+/** @param fine the checksums of a region's blocks @param known fine or coarse */
+export const isSameSum = (fine: string | undefined, known: string | undefined): boolean =>
+  fine === known || (fine !== undefined && known !== undefined && isCoarseSum(known) && coarseSum(fine) === known)
+
+const coarseSum = (text: string): string =>
+  isCoarseSum(text) ? text : hash('sha256', text, 'base64').slice(0, coarseLength)
+
+/** The fine checksum of a single block has the same length, but ends with padding. */
+const isCoarseSum = (text: string): boolean => text.length === coarseLength && !text.endsWith('=')
 
 /** Pads the last block with zeros. @returns the number of bytes that the file has in this region */
 export function load({ file, size }: FileReading, position: number, buffer = content): number {

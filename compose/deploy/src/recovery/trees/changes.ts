@@ -22,6 +22,8 @@ export type Change =
 
 export type Sink = (bytes: Buffer) => Promise<void>
 
+export const encodeChange = (change: Change): Buffer => Buffer.from(`${JSON.stringify(change)}\n`)
+
 const batchSize = 256 * 1024
 
 /** Joins the changes, because a write for each change would be slow. */
@@ -35,7 +37,7 @@ export class ChangeWriter {
   }
 
   async add(change: Change, bytes?: Buffer): Promise<void> {
-    const line = Buffer.from(`${JSON.stringify(change)}\n`)
+    const line = encodeChange(change)
     this.#parts.push(line, ...(bytes ? [bytes] : []))
     this.#length += line.length + (bytes?.length ?? 0)
     if (this.#length >= batchSize) await this.flush()

@@ -4,3 +4,7 @@
 export const foreignEntries = ['lost+found', '.rollcall-*']
 export const isForeign = (name: string): boolean => name === 'lost+found' || name.startsWith('.rollcall-')
 export const keptCopyPrefix = '.rollcall-backup-kept-'
+
+/** @param directory a path as in `tree.ts` */
+export const isData = (directory: string, name: string): boolean =>
+  directory === '' ? !isForeign(name) : !name.startsWith(keptCopyPrefix)

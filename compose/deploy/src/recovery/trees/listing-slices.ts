@@ -1,31 +1,90 @@
-/** Divides the changes of a large tree among several passes, because a pass takes memory on both hosts for each of its entries. Pure. */
-import { type Entry, isDirectory, type ListedEntry, type Listing } from './tree.ts'
+/** Divides the differences of a large tree into slices, because a pass takes much more memory for an entry than a scan does. */
+import { isTurnOver, nextTurn } from '../turns.ts'
+import { regionSize } from './block-sums.ts'
+import type { CopyTree } from './copy-tree.ts'
+import type { Differences } from './differences.ts'
+import { detached, unpackListed } from './packed-entries.ts'
+import { type Slice, versionOf } from './slice-plan.ts'
+import { type Entry, isFile, type ListedEntry } from './tree.ts'
 
-interface ListingSlice {
-  listing: Listing
-  /** Whether this pass removes the deleted entries. The slice then has the files that may be their new names. */
-  deletes: boolean
+const sliceSize = 4000
+
+export class ListingSlices {
+  readonly #tree: CopyTree
+  readonly #differences: Differences
+  readonly #deleted: readonly string[]
+  /** The files that are gone from their paths, by their inodes or their versions. */
+  readonly #formerPaths = new Map<string, string>()
+
+  /** @param deleted the paths that the slices remove */
+  private constructor(tree: CopyTree, differences: Differences, deleted: readonly string[]) {
+    this.#tree = tree
+    this.#differences = differences
+    this.#deleted = deleted
+  }
+
+  /** @param deletes whether the slices remove the deleted paths */
+  static async of(tree: CopyTree, differences: Differences, deletes: boolean): Promise<ListingSlices> {
+    const slices = new ListingSlices(tree, differences, deletes ? differences.deleted : [])
+    if (differences.files.length > 0) await slices.#findFormerPaths()
+    return slices
+  }
+
+  /** The entry of the copy that a pass will probably compare this entry with. */
+  predecessorOf(listed: ListedEntry): Entry | undefined {
+    return this.#tree.get(this.#formerPathOf(listed) ?? listed.paths[0])
+  }
+
+  /**
+   * Empties the differences. Finish each slice before you take the next. The directories and the renamed files come before the deletions,
+   * and the deletions make room for the other files.
+   */
+  async *take(): AsyncIterable<Slice> {
+    const { directories, files } = this.#differences
+    const deleted = [...this.#deleted]
+    if (directories.length + files.length + deleted.length <= sliceSize)
+      return yield this.#sliceOf([...directories.splice(0), ...files.splice(0)], deleted)
+    const renamed = await this.#takeRenamed()
+    for (const list of [directories, renamed])
+      while (list.length > 0) yield this.#sliceOf(list.splice(0, sliceSize), [])
+    this.#formerPaths.clear()
+    while (deleted.length > 0) yield this.#sliceOf([], deleted.splice(0, sliceSize))
+    while (files.length > 0) yield this.#sliceOf(files.splice(0, sliceSize), [])
+  }
+
+  async #findFormerPaths(): Promise<void> {
+    for (const top of [...this.#deleted, ...this.#differences.replacedDirectories])
+      for (const path of this.#tree.pathsFrom(top)) {
+        if (isTurnOver()) await nextTurn()
+        const entry = this.#tree.get(path) as Entry
+        if (!isFile(entry)) continue
+        // The version also finds a file that was copied to its new path, which is worth the memory only for a large file.
+        if (entry.inode !== '') this.#formerPaths.set(detached(entry.inode), detached(path))
+        if (entry.inode === '' || entry.size > regionSize) this.#formerPaths.set(versionOf(entry), detached(path))
+      }
+  }
+
+  async #takeRenamed(): Promise<string[]> {
+    const { files } = this.#differences
+    const renamed: string[] = []
+    if (this.#formerPaths.size === 0) return renamed
+    for (const packed of files.splice(0)) {
+      if (isTurnOver()) await nextTurn()
+      if (this.#formerPathOf(unpackListed(packed)) === undefined) files.push(packed)
+      else renamed.push(packed)
+    }
+    return renamed
+  }
+
+  #sliceOf(entries: readonly string[], deleted: readonly string[]): Slice {
+    const listing = entries.map(unpackListed)
+    const formerPaths = listing.flatMap((listed) => this.#formerPathOf(listed) ?? [])
+    for (const { inode } of listing) this.#formerPaths.delete(inode)
+    return { listing, deleted: [...new Set([...deleted, ...formerPaths])] }
+  }
+
+  #formerPathOf(listed: ListedEntry): string | undefined {
+    if (!isFile(listed)) return undefined
+    return this.#formerPaths.get(listed.inode) ?? this.#formerPaths.get(versionOf(listed))
+  }
 }
-
-const sliceSize = 20_000
-
-/** Each directory comes before its entries. */
-export function slicesOf(listing: Listing, deleted: readonly Entry[]): ListingSlice[] {
-  if (listing.length <= sliceSize) return listing.length + deleted.length > 0 ? [{ listing, deletes: true }] : []
-  const inodes = new Set(deleted.map(({ inode }) => inode))
-  const times = new Set(deleted.map(({ mtime }) => mtime))
-  const {
-    directories = [],
-    renamed = [],
-    others = [],
-  } = Object.groupBy(listing, (listed) =>
-    isDirectory(listed) ? 'directories' : inodes.has(listed.inode) || times.has(listed.mtime) ? 'renamed' : 'others',
-  )
-  return [...divided(directories), { listing: renamed, deletes: true }, ...divided(others)]
-}
-
-const divided = (entries: readonly ListedEntry[]): ListingSlice[] =>
-  Array.from({ length: Math.ceil(entries.length / sliceSize) }, (_, at) => ({
-    listing: entries.slice(at * sliceSize, (at + 1) * sliceSize),
-    deletes: false,
-  }))

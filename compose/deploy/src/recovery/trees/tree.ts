@@ -2,15 +2,13 @@
  * Describes a file or a directory with all its entries. A path is a string of bytes: '' for the top, and otherwise `/NAME/…`.
  *
  * A container can replace any directory with a link to the host's files, so a file is read only if its inode is the listed inode.
- *
- * The strings of an entry are made with `join`. The result of a template would keep its parts alive, and take several times the memory.
  */
 import fs, { type BigIntStats } from 'node:fs'
 import type { Millis } from 'registry/model'
 import { toBuffer, toBytes } from '../../helper/protocol.ts'
 import type { BlockSums } from './block-sums.ts'
 import { type SystemCall, systemCalls } from './system-calls.ts'
-import { type FoundEntry, pathOfDescriptor, unlessVanished, type VisitEntries, walkTree } from './walk.ts'
+import { type FoundEntry, pathOfDescriptor, unlessVanished } from './walk.ts'
 
 export { pathOfDescriptor }
 
@@ -39,10 +37,11 @@ export interface Entry extends Metadata {
   stamp: string
   /** The number of the original's hard links; 0 if unknown. */
   links: number
+  /** Whether a write-once file has got its stamp without a reading, because only its number of links had changed. */
+  isUnread?: boolean | undefined
+  /** Set while a pass has read only the regions before `region`. `stamp` is the settled stamp of that reading, or ''. */
+  progress?: { stamp: string; region: number } | undefined
 }
-
-/** By path. The names of one file share their entry. */
-export type Tree = ReadonlyMap<string, Entry>
 
 /** An entry of the original, as a listing has found it. */
 export interface ListedEntry extends Omit<Metadata, 'attributes'> {
@@ -79,53 +78,8 @@ export const metadataOf = ({ mode, uid, gid, mtime, size, detail, attributes }: 
   attributes,
 })
 
-/** Names each field, because an object that a spread has made takes more memory. */
-export function entryOf(metadata: Metadata, { sums, inode, stamp, links }: Omit<Entry, keyof Metadata>): Entry {
-  const { mode, uid, gid, mtime, size, detail, attributes } = metadata
-  return { mode, uid, gid, mtime, size, detail, attributes, sums, inode, stamp, links }
-}
-
 export const hasSameMetadata = (one: Metadata, other: Metadata): boolean =>
   (['mode', 'uid', 'gid', 'mtime', 'size', 'detail', 'attributes'] as const).every((key) => one[key] === other[key])
-
-/**
- * Leaves out sockets, Rollcall's own directories, and the entries that vanish meanwhile.
- * @param top a path in this container
- * @param excluded paths in this container that are not touched
- */
-export async function listTree(top: string, excluded: readonly string[] = [], signal?: AbortSignal): Promise<Listing> {
-  const builder = new ListingBuilder()
-  const directory = (found: FoundEntry, visitEntries: VisitEntries): Promise<void> => {
-    builder.add(found)
-    return visitEntries()
-  }
-  await walkTree({ top, excluded, isStrict: false, signal }, { directory, other: (found) => builder.add(found) })
-  return builder.listing
-}
-
-/** Lists only the directory itself, as if it were empty. */
-export async function listTop(top: string): Promise<Listing> {
-  const builder = new ListingBuilder()
-  const add = (found: FoundEntry): undefined => builder.add(found)
-  const settings = { top, excluded: [], isStrict: false, signal: undefined }
-  await walkTree(settings, { directory: async (found) => add(found), other: add })
-  return builder.listing
-}
-
-/** Joins the names of each file that has hard links. */
-export class ListingBuilder {
-  readonly listing: ListedEntry[] = []
-  readonly #linked = new Map<string, ListedEntry>()
-
-  add(found: FoundEntry): undefined {
-    const entry = listedEntryOf(found)
-    const first = this.#linked.get(entry.inode)
-    // Another entry may get the inode of a file that was deleted during the listing.
-    if (first && typeOf(first) === typeOf(entry)) return void first.paths.push(found.path)
-    this.listing.push(entry)
-    if (entry.links > 1 && !isDirectory(entry)) this.#linked.set(entry.inode, entry)
-  }
-}
 
 export function listedEntryOf({ path, stats, target }: FoundEntry): ListedEntry {
   const mode = Number(stats.mode)
@@ -150,13 +104,12 @@ export const inodeOf = ({ dev, ino }: BigIntStats): string => [dev, ino].join(' 
 /** Sizes and mtimes alone would miss writes. */
 export const stampOf = ({ dev, ino, ctimeNs, size }: BigIntStats): string => [dev, ino, ctimeNs, size].join(' ')
 
-/** Whether the original is certain to equal the tree. */
-export const isUnchanged = (tree: Tree, listing: Listing): boolean =>
-  listing.every((listed) => isKnown(tree, listed)) &&
-  listing.reduce((count, { paths }) => count + paths.length, 0) === tree.size
-
-export const isKnown = (tree: Tree, { paths, stamp }: ListedEntry): boolean =>
-  paths.every((path) => tree.get(path)?.stamp === stamp)
+/**
+ * Whether another file has taken the place of the entry's original. A new file often gets the inode of a deleted file, but is then
+ * born after the last write to that file.
+ */
+export const isReplaced = ({ inode, mtime }: Entry, stats: BigIntStats): boolean =>
+  (inode !== '' && inode !== inodeOf(stats)) || (mtime !== `${stats.mtimeNs}` && stats.birthtimeNs > BigInt(mtime))
 
 /** @returns the extended attributes of each entry, or undefined if the entry has vanished */
 export async function readAttributes(

@@ -4,9 +4,9 @@
  * A container can replace any directory with a link to the host's files, so the walk reaches each entry through the descriptor of its directory.
  */
 import fs, { type BigIntStats } from 'node:fs'
-import { toBuffer, toBytes } from '../../helper/protocol.ts'
+import { nameOf, parentOf, toBuffer, toBytes } from '../../helper/protocol.ts'
 import { isTurnOver, nextTurn } from '../turns.ts'
-import { isForeign, keptCopyPrefix } from './foreign-entries.ts'
+import { isData } from './foreign-entries.ts'
 
 export interface WalkSettings {
   /** A path in this container. */
@@ -52,8 +52,7 @@ export async function walkTree(settings: WalkSettings, visitor: Visitor): Promis
   const skipped = new Set(excluded.map(toBytes))
   const attempt = <T>(path: string, read: () => T): T | undefined => unlessVanished(prefix + path, read, isStrict)
   const isWanted = (parent: string, name: string): boolean =>
-    !(parent === '' ? isForeign(name) : name.startsWith(keptCopyPrefix)) &&
-    !(skipped.size > 0 && skipped.has(`${prefix}${parent}/${name}`))
+    isData(parent, name) && !(skipped.size > 0 && skipped.has(`${prefix}${parent}/${name}`))
   /** Is not `async`, because a promise for each file would be slow. */
   function visit(source: string | Buffer, path: string): Promise<void> | undefined {
     signal?.throwIfAborted()
@@ -86,6 +85,27 @@ export async function walkTree(settings: WalkSettings, visitor: Visitor): Promis
     }
   }
   await visit(nativePath(prefix), '')
+}
+
+/** Visits only these paths and the directories on their way, one name at a time. */
+export function walkPaths(
+  settings: WalkSettings,
+  paths: Iterable<string>,
+  visit: (found: FoundEntry, readNames: () => string[]) => undefined,
+): Promise<void> {
+  const ways = new Map<string, Set<string>>()
+  for (const path of paths)
+    for (let each = path; each !== ''; each = parentOf(each))
+      if (!['', '.', '..'].includes(nameOf(each)))
+        ways.set(parentOf(each), (ways.get(parentOf(each)) ?? new Set<string>()).add(nameOf(each)))
+  return walkTree(settings, {
+    directory: (found, visitEntries) =>
+      visitEntries((readNames) => {
+        visit(found, readNames)
+        return [...(ways.get(found.path) ?? [])]
+      }),
+    other: (found) => visit(found, () => []),
+  })
 }
 
 export const pathOfDescriptor = (descriptor: number): string => `/proc/${process.pid}/fd/${descriptor}`

@@ -1,0 +1,36 @@
+/** The write-once files that an upload may still be writing to. Each scan examines these files again. Pure. */
+import type { Millis } from 'registry/model'
+import type { CopyTree } from './copy-tree.ts'
+import { detached } from './packed-entries.ts'
+
+/** A file is young until it has not changed for this long. */
+export const youthDuration: Millis = 60_000
+
+export class YoungFiles {
+  /** Whether the entries come from the copy's disk, and no pass has compared all of them with the original. */
+  isUncompared = true
+  /** When each file was last seen to change, on the monotonic clock. */
+  readonly changeTimes = new Map<string, Millis>()
+
+  noteChange(path: string, now: Millis): void {
+    this.changeTimes.set(detached(path), now)
+  }
+
+  /** The copy has lost the changes of these paths. */
+  noteRollback(paths: readonly string[], now: Millis): void {
+    for (const path of paths) this.noteChange(path, now)
+  }
+
+  /** For an unread file that turns out to be edited. The next scan lists the file, and then notes the time of the change. */
+  readAgain(tree: CopyTree, path: string): void {
+    tree.update(path, { stamp: '', isUnread: false })
+    this.noteChange(path, Infinity)
+  }
+
+  /** @param examinedAt when a scan has begun whose changes are noted */
+  age(tree: CopyTree, examinedAt: Millis): void {
+    for (const [path, changedAt] of this.changeTimes)
+      if (examinedAt - changedAt >= youthDuration || !tree.has(path) || tree.hasDirectory(path))
+        this.changeTimes.delete(path)
+  }
+}
