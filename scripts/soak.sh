@@ -40,7 +40,7 @@
 #   scripts/soak.sh host-sequences [SEEDS]  random `init` and `host` commands on doubles, with lost connections and failing hosts (default 1-200)
 #   scripts/soak.sh job-sequences [SEEDS]  random Compose commands, edits, prunes and takeovers on doubles, each minute's scheduled jobs compared with a model (default 1-200)
 #   scripts/soak.sh history-bugs [SEEDS [NAME]]  the histories, those months and those commands find each planted bug, and after how many seeds
-#   scripts/soak.sh mirrors [SEEDS [--on ext4|xfs] [--rounds N] [--data ordinary|modes]]  random changes, uploads, settings, crashes and full disks, each mirror compared with its original (default 1-200; --on adds power cuts, as root)
+#   scripts/soak.sh mirrors [SEEDS [--on ext4|xfs|btrfs|mixed] [--rounds N] [--data ordinary|modes]]  random changes, uploads, settings, crashes, slow links and full disks, each mirror and backup compared with its original (default 1-200; --on adds power cuts, slow writes and a lack of inodes, as root)
 #   scripts/soak.sh mirror-bugs [SEEDS [NAME]]  those histories find each planted bug (default 1-40; as root)
 #   scripts/soak.sh deploy-speed [ROUNDS [--only PATTERN]]  `up`, `ps`, `logs` and `exec` for ten services with the plugin over ssh, and on one engine with Docker's ssh:// (default 5; as root)
 #   scripts/soak.sh updates [PROGRAM]  ten updates, broken versions and a drain under load, behind nginx and Traefik 3, or that program (as root)
@@ -191,11 +191,11 @@ soak() {
     job-sequences) node scripts/soak/job-sequences.ts "${count:-1-200}" ;;
     history-bugs) node scripts/soak/history-bugs.ts "${@:2}" ;;
     mirrors)
-      [[ $* != *--on* ]] || debian_need yes mkfs.xfs:xfsprogs mkfs.ext4:e2fsprogs
+      [[ $* != *--on* ]] || debian_need yes mkfs.xfs:xfsprogs mkfs.ext4:e2fsprogs mkfs.btrfs:btrfs-progs
       node scripts/soak/mirrors.ts --seeds "${count:-1-200}" "${@:3}"
       ;;
     mirror-bugs)
-      debian_need yes mkfs.xfs:xfsprogs mkfs.ext4:e2fsprogs
+      debian_need yes mkfs.xfs:xfsprogs mkfs.ext4:e2fsprogs mkfs.btrfs:btrfs-progs
       node scripts/soak/mirror-bugs.ts "${@:2}"
       ;;
     deploy-speed)

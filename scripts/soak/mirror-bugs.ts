@@ -38,11 +38,20 @@ async function failureOf(seed: number, mark: string, { fileSystem, data }: Plant
   )
 }
 
+/** Many bugs share a seed, so each history runs only once without a bug. */
+const controls = new Map<string, string>()
+
 async function hunt(mark: string, bug: PlantedBug): Promise<string | undefined> {
   for (const seed of seeds) {
     const failure = await failureOf(seed, mark, bug)
     if (failure === '') continue
-    const control = await failureOf(seed, '', bug)
+    if (bug.symptom?.test(failure) === false) {
+      console.log(`Fails for another reason: ${failure}`)
+      continue
+    }
+    const history = `${seed} ${bug.fileSystem} ${bug.data}`
+    const control = controls.get(history) ?? (await failureOf(seed, '', bug))
+    controls.set(history, control)
     if (control === '') return failure
     console.log(`Also fails without the bug: ${control}`)
   }

@@ -1,13 +1,14 @@
 /**
  * Runs random histories of a mirror, and continues after a failed seed. Exits with status 1 if a seed has failed.
  *
- *   node scripts/soak/mirrors.ts [--seeds 1-200] [--rounds 20] [--on ext4|xfs] [--data ordinary|modes]     --on needs root
+ *   node scripts/soak/mirrors.ts [--seeds 1-200] [--rounds 20] [--on ext4|xfs|btrfs|mixed] [--data ordinary|modes]     --on needs root
  *
  * Each seed runs both kinds of history, unless `--data` names one.
  */
 import assert from 'node:assert/strict'
 import { parseArgs } from 'node:util'
 import { mirrorHistories } from '../../compose/deploy/test/mirrors/history-kinds.ts'
+import { fileSystems } from '../../compose/deploy/test/mirrors/loop-disk.ts'
 import { parseSeeds } from './seed-list.ts'
 
 const { values } = parseArgs({
@@ -18,12 +19,9 @@ const { values } = parseArgs({
     data: { type: 'string' },
   },
 })
-const fileSystem = values.on
+const fileSystem = [...fileSystems, 'mixed' as const].find((each) => each === values.on)
 const rounds = Number(values.rounds)
-assert.ok(
-  fileSystem === undefined || fileSystem === 'ext4' || fileSystem === 'xfs',
-  `--on: expected ext4 or xfs, received "${fileSystem}"`,
-)
+assert.ok(fileSystem === values.on, `--on: expected ext4, xfs, btrfs or mixed, received "${values.on}"`)
 assert.ok(rounds >= 1, `--rounds: expected a positive number, received "${values.rounds}"`)
 const kinds = Object.entries(mirrorHistories).filter(([kind]) => kind === (values.data ?? kind))
 assert.ok(kinds.length > 0, `--data: expected ordinary or modes, received "${values.data}"`)

@@ -1,12 +1,16 @@
-/** Runs one seeded history of a mirror in a temporary directory, with watched file operations. A history may replace `Date.now`. */
+/** Runs one seeded history of a mirror in a temporary directory, with watched file operations and its own wall clock. */
 import fs from 'node:fs'
 import type { FileSystem } from './loop-disk.ts'
+import { WallClock } from './wall-clock.ts'
 import { watchFileOperations } from './watched-process.ts'
 
 export interface HistorySettings {
   rounds: number
-  /** Puts both hosts on loop devices, where the disk really fills up, and the standby loses its power. */
-  fileSystem?: FileSystem | undefined
+  /**
+   * Puts both hosts on loop devices, where blocks and inodes really run out, writes are slow, and the standby loses its power. With `mixed`,
+   * the seed gives the hosts different file systems.
+   */
+  fileSystem?: FileSystem | 'mixed' | undefined
 }
 
 export interface History {
@@ -18,18 +22,18 @@ export interface History {
 }
 
 /** @throws an error whose first line names the seed */
-export async function runHistory(seed: number, create: (base: string) => History): Promise<void> {
-  const { now } = Date
+export async function runHistory(seed: number, create: (base: string, wallClock: WallClock) => History): Promise<void> {
   const base = fs.realpathSync(fs.mkdtempSync('/var/tmp/mirror-history-'))
   const endWatching = watchFileOperations()
-  const history = create(base)
+  const wallClock = new WallClock()
+  const history = create(base, wallClock)
   try {
     await history.run()
   } catch (cause) {
     const events = [...history.events, ...history.logs].join('\n').replaceAll(base, '')
     throw new Error(`seed ${seed}: ${(cause as Error).message}\n\n${events}`, { cause })
   } finally {
-    Date.now = now
+    wallClock.restore()
     await history.close().finally(endWatching)
     fs.rmSync(base, { recursive: true })
   }

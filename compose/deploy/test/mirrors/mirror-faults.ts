@@ -3,9 +3,10 @@ import assert from 'node:assert/strict'
 import type { Millis } from 'registry/model'
 import type { Random } from '../../../../registry/src/io/random.ts'
 import type { RoundOutcome } from '../../src/recovery/mirror/mirror-sender.ts'
-import { type FileSystem, LoopDisk } from './loop-disk.ts'
+import { usableSpace } from '../../src/recovery/programs.ts'
+import { type FileSystem, fileSystems, isInKernel, LoopDisk } from './loop-disk.ts'
 import type { MirrorHost, MirrorPair } from './mirror-pair.ts'
-import type { FileOperation } from './watched-process.ts'
+import { type FileOperation, outsideOfProcesses } from './watched-process.ts'
 
 export const faults = [
   'no fault',
@@ -21,7 +22,19 @@ export const faults = [
   'standby is tight',
   'container restarts',
 ] as const
-export type Fault = (typeof faults)[number] | 'lost reply'
+/** The history itself causes and ends a lasting fault. */
+export type Fault = (typeof faults)[number] | 'lost reply' | 'lasting fault'
+
+export const paces = ['fast', 'fast', 'fast', 'slow link', 'slow link', 'slow disks'] as const
+export type Pace = (typeof paces)[number]
+
+/** The clocks advance in such steps during a slow round. */
+export const delayStep: Millis = 20_000
+const delayStepsMax = 12
+/** In bytes. */
+export const transferSize = 36e6
+/** What a broken connection may waste: the incomplete pass, and the bytes under way. */
+const wasteMax = 9e6
 
 /** What the services do during a round. */
 interface Services {
@@ -29,14 +42,15 @@ interface Services {
   onOperation(operation: FileOperation): void
   /** The container has restarted during the pause. */
   onRestart(): void
+  /** The round has taken another `delayStep`. Never runs in the pause. */
+  onDelay(): void
 }
 
 export class MirrorFaults {
   readonly #pair: MirrorPair
   readonly #random: Random
   readonly #events: string[]
-  #ownerDisk: LoopDisk | undefined
-  #standbyDisk: LoopDisk | undefined
+  #disks: { owner: LoopDisk; standby: LoopDisk } | undefined
   #confirmedRounds = 0
   #hasLostPower = false
   /** Whether the standby has ended the connection since the last round. The owner notices that only in its next round. */
@@ -46,33 +60,49 @@ export class MirrorFaults {
     this.#pair = pair
     this.#random = random
     this.#events = events
+    pair.links.window = 64_000
+  }
+
+  /** Undefined unless the hosts are on loop devices. */
+  get disks(): { owner: LoopDisk; standby: LoopDisk } | undefined {
+    return this.#disks
   }
 
   /** Puts both hosts on loop devices. @param base gets the images */
-  mountDisks(base: string, fileSystem: FileSystem): void {
+  mountDisks(base: string, fileSystem: FileSystem | 'mixed'): void {
     const { owner, standby } = this.#pair
-    this.#ownerDisk = new LoopDisk(`${base}/owner.image`, `${owner.root}/srv`, fileSystem)
+    const types =
+      fileSystem === 'mixed' ? this.#random.shuffle(fileSystems.filter(isInKernel)) : [fileSystem, fileSystem]
+    const mount = ({ name }: MirrorHost, point: string): LoopDisk => {
+      const type = types.pop() as FileSystem
+      const blockSize = type !== 'btrfs' && this.#random.chance(0.3) ? 1024 : 4096
+      this.#events.push(`the ${name} has ${type} with blocks of ${blockSize} bytes`)
+      return new LoopDisk(`${base}/${name}.image`, point, type, blockSize)
+    }
     // On a disk of its own, the mirror gains nothing from the flush of a record.
     const point = standby.root + (this.#random.chance(0.5) ? '/srv' : '')
-    this.#standbyDisk = new LoopDisk(`${base}/standby.image`, point, fileSystem)
+    this.#disks = { owner: mount(owner, `${owner.root}/srv`), standby: mount(standby, point) }
     standby.install()
+    standby.usableSpace = usableSpace
   }
 
   async unmountDisks(): Promise<void> {
-    await this.#ownerDisk?.unmount()
-    await this.#standbyDisk?.unmount()
+    await this.#disks?.owner.unmount()
+    await this.#disks?.standby.unmount()
   }
 
   /** Fails if a round without a fault has a problem. @param send runs the round, and again if it only finds the connection closed */
-  async round(fault: Fault, services: Services, send: () => Promise<RoundOutcome>): Promise<RoundOutcome> {
+  async round(fault: Fault, pace: Pace, services: Services, send: () => Promise<RoundOutcome>): Promise<RoundOutcome> {
     this.#followOwner(fault, services)
     this.#prepare(fault)
+    this.#slowDown(pace, services)
     const first = await send()
     const isRepeated = this.#isDisconnected && first.problem?.kind === 'failing' && fault === 'no fault'
     const outcome = isRepeated ? await send() : first
     const { confirmed, problem } = outcome
+    this.#pair.links.onSend = () => {}
     this.#isDisconnected = false
-    this.#events.push(`  ${confirmed ? `confirmed ${this.#pair.time - confirmed.age}` : problem?.text}`)
+    this.#events.push(`  ${confirmed ? `confirmed ${this.#pair.answeredAt - confirmed.age}` : problem?.text}`)
     if (fault === 'no fault') assert.equal(problem, undefined, `a round without a fault has failed: ${problem?.text}`)
     if (confirmed) this.#confirmedRounds++
     return outcome
@@ -86,6 +116,24 @@ export class MirrorFaults {
     const needsRound = fault === 'standby is full' && !pair.standby.process.isStopped
     await this.#recover()
     if (needsRound) await pair.standBy().then(round)
+  }
+
+  /**
+   * Breaks the connection again and again until a round has brought `transferSize` new bytes. Fails if much of the data travels twice.
+   * @param round runs a round with a lasting fault, and returns whether the standby has confirmed it
+   */
+  async interruptTransfer(round: () => Promise<boolean>): Promise<void> {
+    const { links } = this.#pair
+    const before = links.sentBytes
+    for (let breaks = 0, isConfirmed = false; !isConfirmed; breaks++) {
+      links.byteLimit = links.sentBytes + this.#random.between(1.5 * wasteMax, 2.5 * wasteMax)
+      isConfirmed = await round()
+      const sent = links.sentBytes - before
+      assert.ok(
+        sent <= 1.01 * transferSize + breaks * wasteMax,
+        `an interrupted transfer of ${transferSize} bytes has sent ${sent} bytes after ${breaks} breaks`,
+      )
+    }
   }
 
   /** The standby may stop several times meanwhile, and loses its power afterwards. @returns the time of the data */
@@ -136,9 +184,33 @@ export class MirrorFaults {
     }
     if (fault === 'standby is full')
       this.#atOperation(standby, 40, () => {
-        if (this.#standbyDisk === undefined) standby.process.isDiskFull = true
-        else this.#standbyDisk.fill()
+        if (this.#disks === undefined) standby.process.isDiskFull = true
+        else this.#disks.standby.fill()
       })
+  }
+
+  /** A slow link takes time for each byte, and a slow disk for each change. */
+  #slowDown(pace: Pace, services: Services): void {
+    const pair = this.#pair
+    let steps = 0
+    let delay: Millis = 0
+    const spend = (duration: Millis): void => {
+      delay += duration
+      for (; steps < Math.min(delayStepsMax, Math.floor(delay / delayStep)) && !pair.isFrozen; steps++)
+        outsideOfProcesses(services.onDelay)
+    }
+    if (pace === 'slow link') {
+      const bytesPerSecond = this.#random.pick([300, 3000, 10_000]) as number
+      pair.links.onSend = (bytes) => spend((1000 * bytes) / bytesPerSecond)
+    }
+    if (pace !== 'slow disks') return
+    for (const { process } of [pair.owner, pair.standby]) {
+      const { onOperation } = process
+      process.onOperation = (operation) => {
+        onOperation(operation)
+        if (operation.isChange) spend(1000)
+      }
+    }
   }
 
   /** Breaks the connection while the standby writes the record of the round. */
@@ -157,17 +229,16 @@ export class MirrorFaults {
   }
 
   #cutPower(): void {
-    if (this.#standbyDisk === undefined || this.#hasLostPower) return
+    if (!this.#disks?.standby.canLosePower || this.#hasLostPower) return
     this.#events.push('  the standby loses its power')
     this.#pair.stop(this.#pair.standby)
-    this.#standbyDisk.cutPower(this.#random.chance(0.5))
+    this.#disks.standby.cutPower(this.#random.chance(0.5))
     this.#hasLostPower = true
   }
 
   async #restorePower(): Promise<void> {
     if (!this.#hasLostPower) return
-    await this.#standbyDisk?.unmount()
-    this.#standbyDisk?.mount()
+    await this.#disks?.standby.restorePower()
     this.#hasLostPower = false
   }
 
@@ -197,9 +268,9 @@ export class MirrorFaults {
         await pair.restart(host, host === pair.standby ? () => this.#restorePower() : undefined)
       host.process.onOperation = () => {}
       host.process.isDiskFull = false
-      host.usableSpace = () => 1e12
+      host.usableSpace = this.#disks ? usableSpace : () => 1e12
     }
-    this.#standbyDisk?.free()
+    this.#disks?.standby.free()
   }
 
   /** The standby may stop again while it applies the journal that it has found. */

@@ -6,11 +6,18 @@ export interface PlantedBug {
   file: string
   find: string
   replace: string
-  /** Set if only a power cut reaches the bug. */
+  /** Set if only a history on loop devices reaches the bug. */
   fileSystem?: FileSystem
   /** Set if only a history with modes reaches the bug. */
   data?: 'modes'
+  /** Set if only this failure counts. Timing can make a seed fail for another reason. */
+  symptom?: RegExp
 }
+
+/** In place of a call of `awaitWritesOf`: waits only for the files that are open for direct writes. */
+const awaitOnlyDirectWrites = (top: string, files: string): string =>
+  `awaitWritesOf(${top}, ${files}.filter(await findDirectWrites(writers)), writers).then(() => ${files}.map(() => 'ended'))`
+const noWriters = '{ ...writers, find: async () => [] }'
 
 export const mirrorBugs: Record<string, PlantedBug> = {
   'a round has no journal': {
@@ -22,6 +29,34 @@ export const mirrorBugs: Record<string, PlantedBug> = {
     file: 'recovery/trees/settled-stamps.ts',
     find: 'await flush(top, ended)',
     replace: 'ended',
+  },
+  'a round does not wait for a synchronous write': {
+    file: 'recovery/trees/settled-stamps.ts',
+    find: 'awaitWritesOf(top, files, writers)',
+    replace: awaitOnlyDirectWrites('top', 'files'),
+    fileSystem: 'ext4',
+    symptom: /in the mirror .* lacks the buffered write/,
+  },
+  'a round does not wait for asynchronous direct writes': {
+    file: 'recovery/trees/settled-stamps.ts',
+    find: 'awaitWritesOf(top, files, writers)',
+    replace: `awaitWritesOf(top, files, ${noWriters})`,
+    fileSystem: 'ext4',
+    symptom: /in the mirror .* lacks the (asynchronous|direct) write/,
+  },
+  'a backup does not wait for a synchronous write': {
+    file: 'recovery/trees/settled-stamps.ts',
+    find: 'awaitWritesOf(extent.top, slice.map(listedEntryOf), writers)',
+    replace: awaitOnlyDirectWrites('extent.top', 'slice.map(listedEntryOf)'),
+    fileSystem: 'ext4',
+    symptom: /in the backup .* lacks the buffered write/,
+  },
+  'a backup does not wait for asynchronous direct writes': {
+    file: 'recovery/trees/settled-stamps.ts',
+    find: 'slice.map(listedEntryOf), writers)',
+    replace: `slice.map(listedEntryOf), ${noWriters})`,
+    fileSystem: 'ext4',
+    symptom: /in the backup .* lacks the (asynchronous|direct) write/,
   },
   'a split hard link stays shared': {
     file: 'recovery/trees/tree-pass.ts',

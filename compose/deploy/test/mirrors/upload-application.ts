@@ -2,6 +2,7 @@
  * An application that keeps files in several directories, and their names in a database. It finishes a file before it adds the row, and
  * deletes the row before the file. Each step is one action of one request, so a round can fall between any two actions.
  */
+import { randomBytes } from 'node:crypto'
 import fs from 'node:fs'
 import { dirname } from 'node:path'
 import type { Millis } from 'registry/model'
@@ -13,6 +14,7 @@ interface StoredFile {
   writtenAt: Millis
   /** The last edit that came after a minute without a change. */
   lateEditAt?: Millis
+  isEdited?: boolean
 }
 
 /** One use of a path. A later use of the same path is another photo. */
@@ -43,6 +45,8 @@ const chunkSizes = [0, 1, 100, 100, 5000, 5000, 270_000]
 export class UploadApplication {
   /** A row is an index in this list. */
   readonly photos: Photo[] = []
+  /** Gets each path before the application creates or writes it, with its top. */
+  onPath: (path: string) => void = () => {}
   readonly #root: string
   readonly #database: string
   readonly #tops: readonly string[]
@@ -89,6 +93,27 @@ export class UploadApplication {
     return [...this.#upload()]
   }
 
+  /** Gives the name of a row to a new file and a new row, without a delay. */
+  replaceAtOnce(): string[] {
+    const photo = this.#random.pick([...this.#rows])
+    return photo ? [...this.#delete(photo), ...this.#upload(photo.top, photo.path)] : []
+  }
+
+  /** Adds a directory of large files and their rows. */
+  importLibrary(top: string, sizes: readonly number[]): string[] {
+    const photos = sizes.map((size, number) => {
+      const path = `/library/${number}`
+      const content = randomBytes(size)
+      fs.writeFileSync(this.#withParent(top + path), content)
+      return this.#newPhoto(top, path, { content, writtenAt: this.#clock() })
+    })
+    return [this.#addRows(photos)]
+  }
+
+  deleteLibrary(): string[] {
+    return [...this.#rows].filter(({ path }) => path.startsWith('/library/')).flatMap((row) => this.deleteAtOnce(row))
+  }
+
   editAtOnce(): string[] {
     return [...this.#edit()]
   }
@@ -123,9 +148,7 @@ export class UploadApplication {
     return (this.#random.pick([...uploads, ...others]) as () => Request).call(this)
   }
 
-  *#upload(): Request {
-    const top = this.#pick(this.#tops)
-    const path = this.#anyPath()
+  *#upload(top = this.#pick(this.#tops), path = this.#anyPath()): Request {
     const firstPath = this.#pick([path, path, `${path}.part`, `/incoming/${this.#pick(names)}`])
     if (!this.#reserve(top, [path, firstPath], 'new')) return
     const file = yield* this.#write(top + firstPath)
@@ -215,6 +238,7 @@ export class UploadApplication {
     const isLate = this.#clock() - file.writtenAt >= revisitTime
     if (isLate || file.lateEditAt !== undefined) file.lateEditAt = this.#clock()
     file.writtenAt = this.#clock()
+    file.isEdited = true
     yield `edit ${top}${path}${isLate ? ' late' : ''}${keepsTime ? ' with the old mtime' : ''}`
   }
 
@@ -283,6 +307,7 @@ export class UploadApplication {
 
   /** Creates the directory of the path. @returns the path below the root */
   #withParent(path: string): string {
+    for (let each = path; each !== '/'; each = dirname(each)) this.onPath(each)
     fs.mkdirSync(dirname(this.#root + path), { recursive: true })
     return this.#root + path
   }

@@ -1,6 +1,7 @@
 /**
- * A random history of a mirror whose mounts have modes: an application uploads and deletes files, the settings change, rounds fail, and at
- * last the standby takes over. Each change advances the hosts' clocks, so the time of a moment names its round and its listing.
+ * A random history of a mirror whose mounts have modes: an application uploads and deletes files, the settings change, rounds fail, the
+ * owner makes backups, and at last the standby takes over.
+ * Each change advances the hosts' clocks, so the time of a moment names its round and its listing.
  */
 import assert from 'node:assert/strict'
 import fs from 'node:fs'
@@ -8,11 +9,19 @@ import type { Millis } from 'registry/model'
 import { Random } from '../../../../registry/src/io/random.ts'
 import type { DataMode } from '../../src/model/data-modes.ts'
 import type { RoundOutcome, RoundRequest } from '../../src/recovery/mirror/mirror-sender.ts'
+import { EditedStores } from './edited-stores.ts'
 import { type History, type HistorySettings, runHistory } from './history-runner.ts'
-import { type Fault, faults, MirrorFaults } from './mirror-faults.ts'
+import { delayStep, type Fault, faults, MirrorFaults, type Pace, paces, transferSize } from './mirror-faults.ts'
 import { MirrorPair } from './mirror-pair.ts'
 import { revisitTime, rowsIn, UploadApplication } from './upload-application.ts'
-import { assertHasFile, assertHasNoDeletedFile, pathsIn, type RoundRecord } from './upload-rules.ts'
+import {
+  assertHasFile,
+  assertHasNoDeletedFile,
+  assertHasNoOlderFile,
+  pathsIn,
+  type RoundRecord,
+} from './upload-rules.ts'
+import type { WallClock } from './wall-clock.ts'
 import { type FileOperation, pathsOf } from './watched-process.ts'
 import { assertSameListing, Writer } from './writer.ts'
 
@@ -22,13 +31,16 @@ interface Load {
   aroundPause: number
   /** Whether the database never rests, so that the round needs a pause even if all ctimes look old. */
   isDatabaseBusy?: boolean
+  /** The uploads continue during a slow round. */
+  pace?: Pace
 }
 
 const database = '/srv/database'
+const photos = '/srv/photos'
 const firstModes: Record<string, DataMode> = {
   '/srv/cache': 'disposable',
   '/srv/media': 'shared',
-  '/srv/photos': 'write-once',
+  [photos]: 'write-once',
 }
 const tops = Object.keys(firstModes)
 const day: Millis = 86_400_000
@@ -44,7 +56,7 @@ const uploadFaults: Fault[] = [
 ]
 
 export const runUploadHistory = (seed: number, settings: HistorySettings): Promise<void> =>
-  runHistory(seed, (base) => new UploadHistory(base, seed, settings))
+  runHistory(seed, (base, wallClock) => new UploadHistory(base, wallClock, seed, settings))
 
 class UploadHistory implements History {
   readonly events: string[] = []
@@ -54,7 +66,8 @@ class UploadHistory implements History {
   readonly #writer: Writer
   readonly #application: UploadApplication
   readonly #roundCount: number
-  readonly #realNow = Date.now
+  readonly #stores: EditedStores
+  readonly #wallClock: WallClock
   readonly #rounds: RoundRecord[] = []
   /** The product would catch an error of a watcher. */
   readonly #violations = new Set<string>()
@@ -66,19 +79,24 @@ class UploadHistory implements History {
   #stamps: Record<string, bigint> = {}
   /** Whether the owner may look below the tops of write-once data only for the stamps of directories. */
   #isIdle = false
+  /** A backup's hard links change the ctimes of write-once files. */
+  #isBackingUp = false
 
-  constructor(base: string, seed: number, { rounds, fileSystem }: HistorySettings) {
+  constructor(base: string, wallClock: WallClock, seed: number, { rounds, fileSystem }: HistorySettings) {
     const pair = new MirrorPair(base, [database, ...tops])
     const { root } = pair.owner
     this.#pair = pair
+    this.#wallClock = wallClock
     this.#roundCount = rounds
     this.#random = new Random(seed)
     this.#faults = new MirrorFaults(pair, this.#random, this.events)
     this.#writer = new Writer(base, seed, 0)
     if (fileSystem) this.#faults.mountDisks(base, fileSystem)
     for (const top of tops) fs.mkdirSync(root + top)
-    const weightedTops = [...tops, '/srv/photos', '/srv/photos', '/srv/photos']
+    const weightedTops = [...tops, photos, photos, photos]
     this.#application = new UploadApplication(root, `${database}/rows`, weightedTops, this.#random, () => pair.time)
+    this.#application.onPath = (path) => this.#openRound?.paths.add(path)
+    this.#stores = new EditedStores(root + photos, this.#random, () => pair.time)
     pair.setModes(firstModes)
     for (const host of [pair.owner, pair.standby]) host.watch((operation) => this.#watch(host.root, operation))
   }
@@ -92,9 +110,17 @@ class UploadHistory implements History {
     this.#changeTops()
     this.#work(60)
     await this.#pair.standBy()
-    const occasions = [this.#changeSettings, this.#changeSettings, this.#handOver, this.#checkDaily, this.#idle]
+    const occasions = [
+      this.#changeSettings,
+      this.#changeSettings,
+      this.#handOver,
+      this.#checkDaily,
+      this.#idle,
+      this.#importLibrary,
+    ]
     while (this.#rounds.length < this.#roundCount) {
       await this.#busyRound(random.pick(uploadFaults) as Fault)
+      if (random.chance(0.2)) await this.#backUp()
       if (random.chance(0.3)) await random.pick(occasions)?.call(this)
     }
     while (this.#confirmedAt === undefined) await this.#busyRound('no fault')
@@ -109,18 +135,56 @@ class UploadHistory implements History {
   }
 
   async #busyRound(fault: Fault): Promise<void> {
+    await this.#round(fault, this.#beginLoad(), { mayCheck: true })
+  }
+
+  /** Works for a while. @returns the load that follows */
+  #beginLoad(): Load {
     const random = this.#random
     if (random.chance(0.1)) this.#changeTops()
     if (random.chance(0.1)) this.#linkAsBackup()
     this.#work(random.between(0, 30))
     this.#wait(random.pick([0, 10_000, 10_000, 30_000, 55_000, 130_000]) as Millis)
     this.#work(random.between(0, 10))
-    const load = {
+    return {
       atOperation: random.pick([0, 0.01, 0.04]) as number,
       aroundPause: 0.7,
       isDatabaseBusy: random.chance(0.4),
+      pace: random.pick(paces) as Pace,
     }
-    await this.#round(fault, load, { mayCheck: true })
+  }
+
+  async #backUp(): Promise<void> {
+    const pair = this.#pair
+    const load = this.#beginLoad()
+    this.#wallClock.isAhead = false
+    if (this.#random.chance(0.6)) this.#delay()
+    this.events.push('backup')
+    pair.owner.process.onOperation = this.#follow(load)
+    const record = this.#open(pair.time + 1, false)
+    this.#isBackingUp = true
+    const { at, placeOf, release } = await pair.backUp()
+    this.#close(record)
+    pair.owner.process.onOperation = () => {}
+    this.#compare(record, at, placeOf, 'the backup')
+    await release()
+    this.#assertUntouched()
+    this.#stamps = this.#readStamps()
+    this.#isBackingUp = false
+  }
+
+  /** The link fails again and again during one large transfer. */
+  async #importLibrary(): Promise<void> {
+    if (!['write-once', undefined].includes(this.#pair.modes[photos])) return
+    const count = this.#random.pick([1, 4, 40]) as number
+    await this.#round('no fault', noLoad, {})
+    this.#change(() => this.#application.importLibrary(photos, Array(count).fill(transferSize / count)))
+    await this.#faults.interruptTransfer(async () => {
+      const start = this.#pair.time
+      await this.#round('lasting fault', noLoad, {})
+      return (this.#confirmedAt ?? 0) > start
+    })
+    this.#change(() => this.#application.deleteLibrary())
   }
 
   async #changeSettings(): Promise<void> {
@@ -131,6 +195,7 @@ class UploadHistory implements History {
     const mode = random.pick(kinds.filter((each) => each !== before))
     this.events.push(`${top} becomes ${mode ?? 'ordinary data'}`)
     this.#pair.setModes({ ...others, ...(mode && { [top]: mode }) })
+    if (top === photos) this.#stores.forgetRounds()
     // The standby gives up its moment when a copy is added, removed or emptied.
     if ([before, mode].some((each) => each === 'shared' || each === 'disposable')) this.#confirmedAt = undefined
     await this.#pair.standBy()
@@ -198,11 +263,49 @@ class UploadHistory implements History {
     isExact = request.isThorough === true,
     isSettled = this.#random.chance(0.6),
   ): Promise<void> {
+    const pair = this.#pair
+    const { pace = 'fast' } = load
+    this.#wallClock.isAhead = isSettled
+    this.events.push(
+      `round with ${isSettled ? 'settled' : 'fresh'} files, ${fault}, ${pace}, ${JSON.stringify(request)}`,
+    )
+    const services = { onOperation: this.#follow(load), onRestart: () => this.#work(5), onDelay: () => this.#delay() }
+    await this.#faults.round(fault, pace, services, () => this.#send(request, isExact))
+    if (fault !== 'no fault') this.#stores.noteRound(undefined)
+    await this.#faults.recoverFrom(fault, () => this.#round('no fault', noLoad, {}))
+    const { moment } = await pair.standBy()
+    this.#assertUntouched()
+    if (moment === undefined) return assert.equal(this.#confirmedAt, undefined, 'the standby has lost its mirror')
+    this.#compareMirror(moment.at, (top) => `${pair.copyDirectory(top)}/tree`)
+    if (moment.plan !== pair.plan.id) return
+    if (fault === 'no fault' && pair.modes[photos] === 'write-once')
+      this.#stores.noteRound(`${pair.copyDirectory(photos)}/tree`)
+    for (const top of tops.filter((each) => pair.modes[each] === 'shared'))
+      assert.equal(pair.hasCopy(top), false, `the standby has a copy of the shared path ${top}`)
+  }
+
+  /** Lets the application work around the next pauses. @returns what the application does before a file operation of the owner */
+  #follow(load: Load): (operation: FileOperation) => void {
     const random = this.#random
     const pair = this.#pair
-    Date.now = () => this.#realNow() + (isSettled ? 10_000 : 0)
-    this.events.push(`round with ${isSettled ? 'settled' : 'fresh'} files, ${fault}, ${JSON.stringify(request)}`)
-    const onOperation = (operation: FileOperation): void => {
+    const application = this.#application
+    const { uploadAtOnce, deleteAtOnce, replaceAtOnce } = application
+    pair.onPause = (phase) => {
+      this.events.push(`  the pause ${phase}`)
+      if (!random.chance(load.aroundPause)) return
+      for (let count = random.between(1, 4); count > 0; count--) {
+        const act = random.pick([
+          uploadAtOnce,
+          uploadAtOnce,
+          deleteAtOnce,
+          deleteAtOnce,
+          replaceAtOnce,
+        ]) as () => string[]
+        this.#change(() => act.call(application))
+      }
+      this.#work(random.between(0, 8))
+    }
+    return (operation) => {
       if (pair.isFrozen) return
       const isListingRows = operation.name === 'readdir' && pathsOf(operation)[0] === pair.owner.root + database
       if (load.isDatabaseBusy && isListingRows) this.#change(() => this.#application.rewriteRows())
@@ -213,46 +316,37 @@ class UploadHistory implements History {
       if (random.chance(0.05)) this.#wait(random.pick([20_000, 70_000]) as Millis)
       else this.#work(random.between(1, 6))
     }
-    pair.onPause = (phase) => {
-      this.events.push(`  the pause ${phase}`)
-      if (!random.chance(load.aroundPause)) return
-      const application = this.#application
-      for (let count = random.between(1, 4); count > 0; count--)
-        this.#change(() => (random.chance(0.5) ? application.uploadAtOnce() : application.deleteAtOnce()))
-      this.#work(random.between(0, 8))
-    }
-    const services = { onOperation, onRestart: () => this.#work(5) }
-    await this.#faults.round(fault, services, () => this.#send(request, isExact))
-    await this.#faults.recoverFrom(fault, () => this.#round('no fault', noLoad, {}))
-    const { moment } = await pair.standBy()
-    this.#assertUntouched()
-    if (moment === undefined) return assert.equal(this.#confirmedAt, undefined, 'the standby has lost its mirror')
-    this.#compare(moment.at, (top) => `${pair.copyDirectory(top)}/tree`)
-    if (moment.plan !== pair.plan.id) return
-    for (const top of tops.filter((each) => pair.modes[each] === 'shared'))
-      assert.equal(pair.hasCopy(top), false, `the standby has a copy of the shared path ${top}`)
   }
 
-  async #send(request: Partial<RoundRequest>, isExact: boolean): Promise<RoundOutcome> {
-    const pair = this.#pair
-    const start = ++pair.time
-    const { modes } = pair
-    const examinedAt = request.isThorough ? start : this.#examinedAt
+  /** Records the changes until `#close`. */
+  #open(examinedAt: Millis, isExact: boolean): RoundRecord {
+    const start = ++this.#pair.time
     const round: RoundRecord = {
       start,
       end: start,
-      modes,
+      modes: this.#pair.modes,
       examinedAt,
       paths: new Set(),
       replaced: new Set(),
       listings: new Map(),
     }
-    this.#rounds.push(round)
     this.#openRound = round
     this.#record(round, isExact)
-    const outcome = await pair.round(request)
+    return round
+  }
+
+  #close(round: RoundRecord): void {
     this.#openRound = undefined
-    round.end = pair.time++
+    round.end = this.#pair.time++
+  }
+
+  async #send(request: Partial<RoundRequest>, isExact: boolean): Promise<RoundOutcome> {
+    const pair = this.#pair
+    const round = this.#open(request.isThorough ? pair.time + 1 : this.#examinedAt, isExact)
+    const { start, examinedAt } = round
+    this.#rounds.push(round)
+    const outcome = await pair.round(request)
+    this.#close(round)
     assert.notEqual(
       outcome.problem?.kind,
       'repaired',
@@ -260,7 +354,7 @@ class UploadHistory implements History {
     )
     if (outcome.confirmed === undefined) return outcome
     this.#examinedAt = examinedAt
-    this.#confirmedAt = round.end - outcome.confirmed.age
+    this.#confirmedAt = pair.answeredAt - outcome.confirmed.age
     assert.ok(this.#confirmedAt >= start, 'the round is older than its start')
     return outcome
   }
@@ -270,30 +364,41 @@ class UploadHistory implements History {
     const shared = tops.filter((top) => modes[top] === 'shared').map((top) => standby.root + top)
     for (const path of shared) fs.mkdirSync(path, { recursive: true })
     for (const path of shared) fs.writeFileSync(`${path}/own`, '', { flush: true })
-    this.#compare(await this.#faults.takeOver(), (top) => standby.root + top)
+    this.#compareMirror(await this.#faults.takeOver(), (top) => standby.root + top)
     for (const path of shared) assert.deepEqual(pathsIn(path), ['/own'], 'the takeover has changed a shared path')
     this.#assertUntouched()
   }
 
-  #compare(at: Millis, placeOf: (top: string) => string): void {
+  #compareMirror(at: Millis, placeOf: (top: string) => string): void {
     assert.ok(at >= (this.#confirmedAt ?? 0), `the mirror has time ${at}, although ${this.#confirmedAt} was confirmed`)
     const round = this.#rounds.find(({ start, end }) => start <= at && at <= end)
-    const listings = round?.listings.get(at)
-    assert.ok(round && listings, `no round has the time ${at}`)
+    assert.ok(round, `no round has the time ${at}`)
+    this.#compare(round, at, placeOf, 'the mirror')
+  }
+
+  /** @param title of the copy */
+  #compare(round: RoundRecord, at: Millis, placeOf: (top: string) => string, title: string): void {
+    const listings = round.listings.get(at)
+    assert.ok(listings, `${title} has the time ${at}, which no change has`)
     for (const [top, expected] of Object.entries(listings)) {
       const found = this.#writer.listing(placeOf(top), true)
       const comparable = round.modes[top] === 'disposable' ? found.map(withoutTime) : found
-      assertSameListing(expected, comparable, `the mirror of ${top} differs from time ${at}`)
+      assertSameListing(expected, comparable, `${title} of ${top} differs from time ${at}`)
     }
     const rows = rowsIn(`${placeOf(database)}/rows`, this.#application.photos)
     for (const top of tops.filter((each) => round.modes[each] === 'write-once')) {
-      for (const photo of rows) if (photo.top === top) assertHasFile(placeOf(top), photo, round, at)
+      for (const photo of rows.filter((row) => row.top === top)) {
+        assertHasNoOlderFile(placeOf(top), photo, this.#application.photos, at)
+        assertHasFile(placeOf(top), photo, round, at)
+      }
       assertHasNoDeletedFile(placeOf(top), top, round)
+      if (top === photos) this.#stores.assertHasMoment(placeOf(top), at, title)
     }
   }
 
   #work(steps: number): void {
-    this.#change(() => Array.from({ length: steps }, () => this.#application.step()).flat())
+    const step = (): string[] => (this.#random.chance(0.1) ? this.#stores.write() : this.#application.step())
+    this.#change(() => Array.from({ length: steps }, step).flat())
   }
 
   /** The uploads continue meanwhile. */
@@ -308,6 +413,13 @@ class UploadHistory implements History {
       }
       return actions
     })
+  }
+
+  /** Like `#wait`, but the ctimes grow older too. */
+  #delay(): void {
+    this.#wallClock.advance(delayStep)
+    this.#writer.waitForNewCtime()
+    this.#wait(delayStep)
   }
 
   #editLate(): void {
@@ -375,8 +487,12 @@ class UploadHistory implements History {
 
   #noteForeignChanges(): void {
     const stamps = this.#readStamps()
+    const isLinked = (path: string): boolean =>
+      this.#isBackingUp &&
+      this.#pair.modes[topOf(path)] === 'write-once' &&
+      fs.lstatSync(this.#pair.owner.root + path).isFile()
     for (const [path, stamp] of Object.entries(this.#stamps))
-      if (stamps[path] !== stamp) this.#violations.add(`the original of ${path} has changed`)
+      if (stamps[path] !== stamp && !isLinked(path)) this.#violations.add(`the original of ${path} has changed`)
   }
 
   #assertUntouched(): void {
@@ -398,10 +514,18 @@ class UploadHistory implements History {
       // Each round examines the top itself, and opens it to see whether it is empty.
       if (root !== pair.owner.root || (path === top && name !== 'readdir')) continue
       if (mode === 'disposable') forbid('the owner has read disposable data')
-      if (mode === 'write-once' && pair.isFrozen) forbid('the pause has read write-once data')
-      if (mode === 'write-once' && this.#isIdle && (name.endsWith('dir') || fs.statSync(place).isFile()))
-        forbid('an idle round has read write-once data')
+      if (mode !== 'write-once' || !(pair.isFrozen || this.#isIdle) || this.#wasEdited(path)) continue
+      const isFile = fs.lstatSync(place, { throwIfNoEntry: false })?.isFile()
+      // The pause looks at stamps, to find the files that were replaced.
+      if (pair.isFrozen && name !== 'lstat' && (name !== 'open' || isFile)) forbid('the pause has read write-once data')
+      if (this.#isIdle && (name.endsWith('dir') || isFile)) forbid('an idle round has read write-once data')
     }
+  }
+
+  /** Such a file may count as ordinary data. */
+  #wasEdited(path: string): boolean {
+    if (EditedStores.paths.some((each) => photos + each === path)) return true
+    return this.#application.photos.some((photo) => photo.file.isEdited && photo.top + photo.path === path)
   }
 }
 

@@ -5,7 +5,7 @@ import type { Millis } from 'registry/model'
 import type { DataMode } from '../../src/model/data-modes.ts'
 import type { Photo } from './upload-application.ts'
 
-/** One call of the sender, whether it has succeeded or not. */
+/** One call of the sender, whether it has succeeded or not, or one backup. */
 export interface RoundRecord {
   start: Millis
   end: Millis
@@ -20,6 +20,9 @@ export interface RoundRecord {
   /** The listings of the mounted paths, by time. Only the last listing has write-once data, and only if the mirror must equal it. */
   listings: Map<Millis, Record<string, string[]>>
 }
+
+/** Two uploads can begin with the same few bytes. */
+const uniqueSizeMin = 100
 
 /** @param copy the directory that has the photo's top @param at the moment of the rows */
 export function assertHasFile(copy: string, photo: Photo, round: RoundRecord, at: Millis): void {
@@ -37,9 +40,20 @@ export function assertHasFile(copy: string, photo: Photo, round: RoundRecord, at
   assert.ok(content.equals(file.content), `${row} names a file with other content`)
 }
 
+/** Even where a file may be missing, incomplete or newer, its row must not name an earlier file of that path. @param photos all, in their order */
+export function assertHasNoOlderFile(copy: string, photo: Photo, photos: readonly Photo[], at: Millis): void {
+  const { top, path } = photo
+  if (!fs.existsSync(copy + path)) return
+  const content = fs.readFileSync(copy + path)
+  const uses = photos.filter((each) => each.top === top && each.path === path)
+  const lastMatch = uses.findLastIndex(({ file }) => file.content.subarray(0, content.length).equals(content))
+  const isOlder = content.length >= uniqueSizeMin && lastMatch >= 0 && lastMatch < uses.indexOf(photo)
+  assert.ok(!isOlder, `the row of ${top}${path} at time ${at} names the file of an earlier row`)
+}
+
 export function assertHasNoDeletedFile(copy: string, top: string, round: RoundRecord): void {
   for (const path of pathsIn(copy))
-    assert.ok(round.paths.has(top + path), `the mirror has ${top}${path}, which was deleted before time ${round.start}`)
+    assert.ok(round.paths.has(top + path), `the copy has ${top}${path}, which was deleted before time ${round.start}`)
 }
 
 /** Each path begins with a slash. */

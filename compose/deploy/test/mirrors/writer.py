@@ -1,10 +1,11 @@
 """
 Changes files at random, as the services of a unit might, and lists files without any code of the product. Keeps its mappings between requests.
-Each request and each reply is a line of JSON. Follows no symbolic link, and opens no pipe and no device.
+Follows no symbolic link, and opens no pipe and no device.
 
   writer.py SEED LARGE_SIZE REQUEST_PIPE REPLY_PIPE
 """
-import errno, hashlib, json, mmap, os, random, shutil, stat, struct, sys, time
+import errno, hashlib, mmap, os, random, shutil, stat, struct, sys, time
+from calls import serve
 
 dice = random.Random(int(sys.argv[1]))
 large_size = int(sys.argv[2])
@@ -169,6 +170,11 @@ def set_attribute():
         os.setxattr(pick(is_plain), dice.choice([b'user.a', b'user.\xe9 =,']), dice.choice([b'', b'0', dice.randbytes(200)]))
 
 
+def set_large_attribute():
+    """Fits on XFS and btrfs, but not on ext4."""
+    os.setxattr(any_file(), 'user.large', dice.randbytes(10_000))
+
+
 def remove_attribute():
     path = pick(is_plain)
     os.removexattr(path, dice.choice(attributes_of(path)))
@@ -208,9 +214,11 @@ def listing(path, counts_links):
     """With `counts_links`, a name outside of the path is a difference."""
     top = os.fsencode(path)
     entries = [(each, os.lstat(each)) for each in walk(top)]
+    names_by_inode = {}
+    for each, stats in entries: names_by_inode.setdefault(stats.st_ino, []).append(each[len(top):])
     lines = []
     for each, stats in entries:
-        same = [other[len(top):] for other, its in entries if its.st_ino == stats.st_ino]
+        same = names_by_inode[stats.st_ino]
         content = stats.st_rdev
         if stat.S_ISLNK(stats.st_mode): content = os.readlink(each)
         if stat.S_ISREG(stats.st_mode):
@@ -221,11 +229,4 @@ def listing(path, counts_links):
     return lines
 
 
-with open(sys.argv[3]) as requests, open(sys.argv[4], 'w') as replies:
-    for line in requests:
-        name, *args = json.loads(line)
-        try:
-            reply = {'result': {'change': change, 'listing': listing}[name](*args)}
-        except OSError as error:
-            reply = {'error': repr(error) + repr(error.filename)}
-        print(json.dumps(reply), file=replies, flush=True)
+serve(change, listing)
