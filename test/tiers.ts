@@ -228,7 +228,7 @@ export const testRows: readonly TestRow[] = [
   ['test/docker/long/balance', 'long', 'deploy', 900],
   ['test/docker/long/jobs', 'long', 'deploy', 800],
   ['test/docker/long/failover-{services,data,operations}', 'long', 'deploy', 750],
-  ['test/docker/long/failover-slow-disk', 'long', 'deploy', 450],
+  ['test/docker/long/failover-{slow-disk,photos}', 'long', 'deploy', 450],
   ['test/docker/long/day-two', 'long', 'network', 800],
   ['test/docker/long/deploy{,-faults,-data,-moves}', 'long', 'deploy', 550],
   ['test/docker/long/deploy-oldest', 'long', 'deploy', 200],
