@@ -8,9 +8,9 @@ import { DirectReadings } from '../src/recovery/backups/direct-readings.ts'
 import { TaskHistory } from '../src/recovery/backups/task-history.ts'
 import type { RecoveryContext } from '../src/recovery/context.ts'
 import { findDirectWrites } from '../src/recovery/trees/direct-writes.ts'
-import { listTree } from '../src/recovery/trees/tree.ts'
 import { writersOf } from '../src/recovery/writers.ts'
 import { put } from './file-site.ts'
+import { listEntries } from './listed-entries.ts'
 import { LoopDisk } from './mirrors/loop-disk.ts'
 import { MirrorPair } from './mirrors/mirror-pair.ts'
 import { SlowWriter, type WriteKind } from './slow-writes/slow-writer.ts'
@@ -57,7 +57,7 @@ for (const fileSystem of ['ext4', 'xfs'] as const)
       site.context.engine = engineWith(writer)
       await writer.untilWriting()
       const mayWriteDirectly = await findDirectWrites(writersOf(site.context, [site.source('data').item]))
-      const files = (await listTree(`${root}/srv/data`)).filter(mayWriteDirectly)
+      const files = (await listEntries(`${root}/srv/data`)).filter(mayWriteDirectly)
       assert.deepEqual(
         files.flatMap(({ paths }) => paths),
         ['/table'],

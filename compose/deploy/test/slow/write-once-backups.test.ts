@@ -11,9 +11,9 @@ import { toBytes } from '../../src/helper/protocol.ts'
 import { type Repository, ResticProgram } from '../../src/recovery/restic.ts'
 import type { StagedBackup, StagedSource } from '../../src/recovery/staging.ts'
 import { systemCalls } from '../../src/recovery/trees/system-calls.ts'
-import { listedEntryOf, metadataOf, readAttributes } from '../../src/recovery/trees/tree.ts'
-import { type FoundEntry, walkTree } from '../../src/recovery/trees/walk.ts'
+import { metadataOf, readAttributes } from '../../src/recovery/trees/tree.ts'
 import { put, read } from '../file-site.ts'
+import { listEntries } from '../listed-entries.ts'
 import { LoopDisk } from '../mirrors/loop-disk.ts'
 import { StagingSite } from '../staging-site.ts'
 
@@ -64,11 +64,7 @@ describe('restic with mounts that have a mode', function () {
   }
   /** All metadata, with the names of each file together. */
   async function describeTree(top: string): Promise<unknown> {
-    const found: FoundEntry[] = []
-    const other = (entry: FoundEntry): undefined => void found.push(entry)
-    const walk = { top, excluded: [], isStrict: true, signal: undefined }
-    await walkTree(walk, { directory: (entry, visitEntries) => other(entry) ?? visitEntries(), other })
-    const listing = found.map(listedEntryOf)
+    const listing = await listEntries(top)
     const attributes = await readAttributes(top, listing)
     return Object.fromEntries(
       listing.map((entry, at) => [

@@ -92,7 +92,7 @@ export class Baseline {
       const entries = await connection.call('nextEntries', next.page)
       for (const [paths, metadata, sums] of entries) {
         if (isTurnOver()) await nextTurn()
-        const unknown = { inode: '', stamp: '', links: 0 }
+        const unknown = { inode: '', birth: 0, stamp: '', links: 0 }
         tree.set(paths, { ...metadataOf(metadata), sums: young ? coarseSums(sums) : sums, ...unknown })
       }
       this.#describedEntries += entries.length

@@ -13,14 +13,14 @@ export const isPackable = ({ size, progress }: Entry): boolean => size <= packed
 
 /** A stamp begins with the inode, so the first field has both. */
 export function packEntry(entry: Entry): string {
-  const { stamp, inode, mode, uid, gid, mtime, size, links, isUnread, detail, attributes, sums } = entry
+  const { stamp, inode, mode, uid, gid, mtime, size, links, birth, isUnread, detail, attributes, sums } = entry
   const regions = Array.from({ length: Math.ceil(size / regionSize) }, (_, region) => sums[region] ?? '')
-  const numbers = [mode, uid, gid, mtime, size, links]
+  const numbers = [mode, uid, gid, mtime, size, links, birth]
   return [stamp || inode, ...numbers, isUnread ? 'u' : '', detail, attributes, ...regions].join(separator)
 }
 
 export function unpackEntry(packed: string): Entry {
-  const [first = '', mode, uid, gid, mtime = '', size, links, unread, detail = '', attributes = '', ...regions] =
+  const [first = '', mode, uid, gid, mtime = '', size, links, birth, unread, detail = '', attributes = '', ...regions] =
     packed.split(separator)
   const inode = inodeOfPacked(packed)
   const sums: Record<number, string> = {}
@@ -37,6 +37,7 @@ export function unpackEntry(packed: string): Entry {
     inode,
     stamp: first === inode ? '' : first,
     links: Number(links),
+    birth: Number(birth),
     isUnread: unread !== '',
   }
 }
@@ -48,13 +49,25 @@ export const hasPackedStamp = (packed: string, stamp: string): boolean =>
 export const inodeOfPacked = (packed: string): string => /^\d+ \d+/.exec(packed)?.[0] ?? ''
 
 export function packListed(listed: ListedEntry): string {
-  const { stamp, mode, uid, gid, mtime, links, changedAt, allocated, detail, paths } = listed
-  return [stamp, mode, uid, gid, mtime, links, changedAt, allocated, detail, ...paths].join(separator)
+  const { stamp, mode, uid, gid, mtime, links, birth, changedAt, allocated, detail, paths } = listed
+  return [stamp, mode, uid, gid, mtime, links, birth, changedAt, allocated, detail, ...paths].join(separator)
 }
 
 export function unpackListed(packed: string): ListedEntry {
-  const [stamp = '', mode, uid, gid, mtime = '', links, changedAt, allocated, detail = '', path = '', ...otherPaths] =
-    packed.split(separator)
+  const [
+    stamp = '',
+    mode,
+    uid,
+    gid,
+    mtime = '',
+    links,
+    birth,
+    changedAt,
+    allocated,
+    detail = '',
+    path = '',
+    ...otherPaths
+  ] = packed.split(separator)
   return {
     paths: [path, ...otherPaths],
     mode: Number(mode),
@@ -66,6 +79,7 @@ export function unpackListed(packed: string): ListedEntry {
     inode: inodeOfPacked(stamp),
     stamp,
     links: Number(links),
+    birth: Number(birth),
     changedAt: Number(changedAt),
     allocated: Number(allocated),
   }

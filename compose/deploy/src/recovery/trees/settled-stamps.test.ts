@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import fs from 'node:fs'
 import { put } from '../../../test/file-site.ts'
+import { listEntries } from '../../../test/listed-entries.ts'
 import type { ContainerDetails } from '../../model/docker-shapes.ts'
 import type { Writers } from '../writers.ts'
 import { settleListed } from './settled-stamps.ts'
-import { listTree } from './tree.ts'
 
 describe('the settling of stamps', () => {
   const { now } = Date
@@ -21,7 +21,7 @@ describe('the settling of stamps', () => {
 
   /** @param afterListing runs before the settling */
   async function settledPaths(find: Writers['find'], afterListing = (): void => {}): Promise<string[]> {
-    const listing = await listTree(top)
+    const listing = await listEntries(top)
     afterListing()
     const isSettled = await settleListed(top, listing, { root: top, find })
     return listing.flatMap((listed) => (isSettled(listed) ? listed.paths : [])).sort()

@@ -94,7 +94,7 @@ export class TreePass {
       const inode = stampsDirectories || !isDirectory(listed) ? listed.inode : ''
       const stamp = inode !== '' && attributes !== undefined && isSettled(listed) ? listed.stamp : ''
       const metadata = metadataOf({ ...listed, attributes: attributes ?? '' })
-      return [step, { ...metadata, sums: {}, inode, stamp, links: listed.links }]
+      return [step, { ...metadata, sums: {}, inode, birth: listed.birth, stamp, links: listed.links }]
     })
   }
 

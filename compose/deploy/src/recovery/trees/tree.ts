@@ -33,6 +33,8 @@ export interface Entry extends Metadata {
   sums: BlockSums
   /** Of the original; '' if unknown. */
   inode: string
+  /** Tells the original from a later file with the same inode; 0 if unknown. */
+  birth: number
   /** Set if any later change gives the original another stamp, and otherwise ''. */
   stamp: string
   /** The number of the original's hard links; 0 if unknown. */
@@ -48,6 +50,8 @@ export interface ListedEntry extends Omit<Metadata, 'attributes'> {
   paths: [string, ...string[]]
   /** `DEVICE INODE`. */
   inode: string
+  /** A short form of the time of its creation. */
+  birth: number
   stamp: string
   links: number
   /** By the wall clock. */
@@ -92,6 +96,7 @@ export function listedEntryOf({ path, stats, target }: FoundEntry): ListedEntry 
     size: isFile({ mode }) ? Number(stats.size) : 0,
     detail: stats.rdev > 0n ? `${stats.rdev}` : target,
     inode: inodeOf(stats),
+    birth: birthOf(stats),
     stamp: stampOf(stats),
     links: Number(stats.nlink),
     changedAt: Number(stats.ctimeMs),
@@ -104,12 +109,11 @@ export const inodeOf = ({ dev, ino }: BigIntStats): string => [dev, ino].join(' 
 /** Sizes and mtimes alone would miss writes. */
 export const stampOf = ({ dev, ino, ctimeNs, size }: BigIntStats): string => [dev, ino, ctimeNs, size].join(' ')
 
-/**
- * Whether another file has taken the place of the entry's original. A new file often gets the inode of a deleted file, but is then
- * born after the last write to that file.
- */
-export const isReplaced = ({ inode, mtime }: Entry, stats: BigIntStats): boolean =>
-  (inode !== '' && inode !== inodeOf(stats)) || (mtime !== `${stats.mtimeNs}` && stats.birthtimeNs > BigInt(mtime))
+const birthOf = ({ birthtimeNs }: BigIntStats): number => Number(birthtimeNs % 1_000_000_007n)
+
+/** Whether another file has taken the place of the entry's original. A new file often gets the inode of a deleted file. */
+export const isReplaced = ({ inode, birth }: Entry, stats: BigIntStats): boolean =>
+  inode !== '' && (inode !== inodeOf(stats) || birth !== birthOf(stats))
 
 /** @returns the extended attributes of each entry, or undefined if the entry has vanished */
 export async function readAttributes(
