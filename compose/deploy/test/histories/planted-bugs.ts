@@ -63,9 +63,9 @@ export const plantedBugs: Record<string, PlantedBug> = {
     foundBy: 'failover',
   },
   'mirror: a round has no journal': {
-    file: 'recovery/mirror/mirror-session.ts',
-    find: 'if (round.hasJournal) await copy.journal',
-    replace: 'if (false) await copy.journal',
+    file: 'recovery/mirror/incoming-round.ts',
+    find: 'if (this.hasJournal)',
+    replace: 'if (false)',
     foundBy: 'failover',
   },
   'mirror: a takeover from a backup ignores the limit': {
