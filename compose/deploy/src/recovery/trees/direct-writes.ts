@@ -10,7 +10,7 @@ import { isTurnOver, nextTurn } from '../turns.ts'
 import type { Writers } from '../writers.ts'
 import type { ListedEntry } from './tree.ts'
 
-export type MayWriteDirectly = (file: Pick<ListedEntry, 'inode' | 'size'>) => boolean
+type MayWriteDirectly = (file: Pick<ListedEntry, 'inode' | 'size'>) => boolean
 
 const { O_DIRECT, O_WRONLY, O_RDWR } = fs.constants
 const procType = 0x9fa0
