@@ -9,6 +9,7 @@ import type { HostDataModes } from '../../src/model/data-modes.ts'
 import type { StandbyBackups } from '../../src/recovery/backups/standby-backups.ts'
 import type { RecoveryContext } from '../../src/recovery/context.ts'
 import type { Freezer } from '../../src/recovery/freezer.ts'
+import type { MemoryBudget } from '../../src/recovery/mirror/memory-budget.ts'
 import { MirrorRecords } from '../../src/recovery/mirror/mirror-records.ts'
 import { MirrorSender, type RoundOutcome, type RoundRequest } from '../../src/recovery/mirror/mirror-sender.ts'
 import { StandbyData, type StandbyState } from '../../src/recovery/mirror/standby-data.ts'
@@ -71,17 +72,19 @@ export class MirrorPair {
   /** Set if a real process stands for the container. The owner's /proc must then have that process. */
   containerPid = 0
   readonly #paths: readonly string[]
+  readonly #memory: MemoryBudget | undefined
   #plans = 1
   #sender: MirrorSender
   #data: StandbyData
   #stagings: Stagings | undefined
 
   /** @param paths the hosts' paths that the container mounts */
-  constructor(base: string, paths: readonly string[]) {
+  constructor(base: string, paths: readonly string[], memory?: MemoryBudget) {
     this.owner = new MirrorHost(base, 'owner')
     this.standby = new MirrorHost(base, 'standby')
     this.plan = planOf(paths)
     this.#paths = paths
+    this.#memory = memory
     this.#sender = this.#newSender()
     this.#data = this.#newData()
   }
@@ -188,7 +191,7 @@ export class MirrorPair {
   }
 
   #newSender(): MirrorSender {
-    return new MirrorSender(this.#contextOf(this.owner), this.#newFreezer(), 'shop')
+    return new MirrorSender(this.#contextOf(this.owner), this.#newFreezer(), 'shop', this.#memory)
   }
 
   #newFreezer(): Freezer {
