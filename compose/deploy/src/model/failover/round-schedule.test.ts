@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { LossMeter, retryDelay, roundInterval, smoothed } from './round-schedule.ts'
+import { BacklogMeter, LossMeter, retryDelay, roundInterval, smoothed, wasteDelay } from './round-schedule.ts'
 
 const second = 1000
 const limits = { lossMax: 900 * second, mirrorInterval: undefined }
@@ -49,6 +49,13 @@ describe('the interval of the rounds', () => {
     )
     assert.equal(retryDelay(1, 10 * second), 500 * second)
   })
+
+  it('keeps repeated work at a fifth of a core, from the second failure on', () => {
+    assert.equal(retryDelay(1, 0, 30 * second), second)
+    assert.equal(retryDelay(2, 0, 30 * second), 150 * second)
+  })
+
+  it('keeps discarded transfers at a tenth of the time', () => assert.equal(wasteDelay(60 * second), 540 * second))
 })
 
 describe('the published loss', () => {
@@ -74,5 +81,49 @@ describe('the published loss', () => {
     }
     assert.equal(losses.get(900), 45)
     assert.equal(losses.get(1000), 15)
+  })
+})
+
+describe('the published backlog', () => {
+  let meter: BacklogMeter
+  beforeEach(() => {
+    meter = new BacklogMeter()
+    meter.note({ waiting: 1234e6, delivered: 0 }, 0)
+  })
+
+  it('has no duration until some data has arrived', () =>
+    assert.deepEqual(meter.backlog, { bytes: 1200e6, duration: undefined }))
+
+  it('includes the interruptions in the rate', () => {
+    meter.note({ waiting: 1200e6, delivered: 20e6 }, 10 * second)
+    assert.equal(meter.backlog?.duration, 600 * second)
+    meter.note({ waiting: 1200e6, delivered: 20e6 }, 20 * second)
+    assert.equal(meter.backlog?.duration, 1200 * second)
+  })
+
+  it('changes only by a fifth or more', () => {
+    meter.note({ waiting: 1200e6, delivered: 20e6 }, 10 * second)
+    meter.note({ waiting: 1000e6, delivered: 220e6 }, 110 * second)
+    assert.deepEqual(meter.backlog, { bytes: 1200e6, duration: 600 * second })
+    meter.note({ waiting: 900e6, delivered: 320e6 }, 160 * second)
+    assert.deepEqual(meter.backlog, { bytes: 900e6, duration: 450 * second })
+  })
+
+  it('loses its duration after five minutes without progress', () => {
+    meter.note({ waiting: 1200e6, delivered: 20e6 }, 10 * second)
+    meter.note({ waiting: 1200e6, delivered: 20e6 }, 310 * second)
+    assert.deepEqual(meter.backlog, { bytes: 1200e6, duration: undefined })
+  })
+
+  it('measures the rate anew when the count of delivered bytes starts over', () => {
+    meter.note({ waiting: 1200e6, delivered: 500e6 }, 400 * second)
+    meter.note({ waiting: 1200e6, delivered: 0 }, 410 * second)
+    meter.note({ waiting: 1200e6, delivered: 20e6 }, 420 * second)
+    assert.equal(meter.backlog?.duration, 600 * second)
+  })
+
+  it('ends below a megabyte', () => {
+    meter.note({ waiting: 0.9e6, delivered: 1233e6 }, 10 * second)
+    assert.equal(meter.backlog, undefined)
   })
 })
