@@ -156,6 +156,19 @@ describe('the transfers to a mirror', () => {
         assert.match(`${(await pair.round()).problem?.text}`, /the mirror needs .* on standby/)
       assertBelow(pair.links.sentBytes - before, 50_000)
     })
+
+    it('give up an interrupted round whose deleted files take the room of the present files', async () => {
+      limitRoom(23e6)
+      addUploads('video', 1, 12e6)
+      await interruptedRound(11e6)
+      removeUploads()
+      addUploads('photo', 9, 1e6)
+      for (let count = 0; count < 2; count++) {
+        await pair.round()
+        advanceClocks(3_600_000)
+      }
+      await equalRound()
+    })
   })
 
   describe('give write-once data the moment of the pause', () => {
@@ -201,6 +214,24 @@ describe('the transfers to a mirror', () => {
       await confirmedRound()
       assert.equal(mirroredRow(), 'second row')
       assert.deepEqual(fs.readdirSync(copyOf('uploads')), [])
+    })
+
+    it('and find an edited file that is deleted before a pause, and created again after it', async () => {
+      fs.writeFileSync(`${uploads}/index`, 'version 1')
+      await confirmedRound()
+      fs.writeFileSync(`${uploads}/index`, 'version 2', { flag: 'r+' })
+      await confirmedRound()
+      fs.writeFileSync(table, 'second row')
+      aroundPauses(
+        () => fs.unlinkSync(`${uploads}/index`),
+        () => {
+          fs.writeFileSync(`${uploads}/index`, 'version 3')
+          advanceClocks(10_000)
+        },
+      )
+      await confirmedRound()
+      pair.onPause = () => {}
+      await equalRound()
     })
   })
 

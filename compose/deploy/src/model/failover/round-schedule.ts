@@ -23,6 +23,8 @@ const pauseShare = 0.02
 const coreShare = 0.2
 /** Of the time, for transfers that the standby discards. */
 const wasteShare = 0.1
+/** The cause may be gone on the owner, which only another transfer shows. */
+const wasteDelayMax: Millis = 6 * 3_600_000
 /** The standby looks at its mirror this often. */
 export const standbyInterval: Millis = 5000
 const smoothedRounds = 8
@@ -58,7 +60,7 @@ export function retryDelay(failures: number, pause: Millis, cost: Millis = 0): M
 }
 
 /** How long a transfer that the standby has discarded is not repeated, unless the standby gets the room for it. */
-export const wasteDelay = (duration: Millis): Millis => duration / wasteShare - duration
+export const wasteDelay = (duration: Millis): Millis => Math.min(wasteDelayMax, duration / wasteShare - duration)
 
 /** How long a high age counts. Long enough to include a database's checkpoints. */
 const memory: Millis = 900_000

@@ -136,7 +136,7 @@ export class Baseline {
     this.outbox.clear()
     for (const { tree, young } of this.parts) {
       const paths = tree.rollBack()
-      young?.noteRollback(paths, this.#context.clock())
+      young?.noteRollback(tree, paths, this.#context.clock())
     }
     return true
   }

@@ -89,7 +89,7 @@ export class MirrorSender {
   #volumes: { plan: string; inspected: InspectedVolume[] } | undefined
   #check: MirrorCheck | undefined
   #lastPause: Millis | undefined
-  /** How long the rounds since the last confirmation have taken. */
+  /** How long the rounds since the last confirmation have used the link. */
   #unconfirmedWork: Millis = 0
   /** After the standby has discarded a round, no data travels until the standby has this room, or until that waste is paid off. */
   #awaitedRoom: { needs: RoomNeed[]; until: Millis } | undefined
@@ -124,8 +124,9 @@ export class MirrorSender {
     } catch (error) {
       this.cancel()
       this.#volumes = undefined
-      this.#unconfirmedWork += clock() - start
-      const hasProgressed = error instanceof RoundInterrupted && (this.#baseline?.progress ?? 0) !== progress
+      const hasCarried = (this.#baseline?.progress ?? 0) !== progress
+      if (hasCarried) this.#unconfirmedWork += clock() - start
+      const hasProgressed = error instanceof RoundInterrupted && hasCarried
       const isContinued = error instanceof RoundInterrupted && attempt.pause === 0
       // Without memory, the next round repeats the reading on both hosts.
       const cost = error instanceof NoMemoryForFiles ? clock() - start : isContinued ? undefined : meter.total
@@ -186,6 +187,7 @@ export class MirrorSender {
     await baseline.begin(connection)
     const start = clock()
     const at = await round.run()
+    requireMemory(0)
     this.#identify(request, parts.outer)
     const inner = parts.all.filter((part) => !parts.outer.includes(part))
     const innerOrigins = Object.fromEntries(inner.map(({ key, item }) => [key, dataIdentityOf(this.#context, item).id]))

@@ -41,6 +41,8 @@ export class Outbox {
   #received: ReceivedChanges = { passes: 0, bytes: 0 }
   /** Whether the standby applies the passes only after the round. */
   #hasJournal = false
+  /** Whether an earlier connection has left passes of this round. */
+  #isResumed = false
   /** By part: the sum of the round's passes, and the size of the largest pass. */
   #totals: { need: RoomNeed; largest: number }[] = []
 
@@ -54,6 +56,7 @@ export class Outbox {
     this.#passes = []
     this.#received = { passes: 0, bytes: 0 }
     this.#totals = []
+    this.#isResumed = false
     this.waiting = 0
   }
 
@@ -71,6 +74,7 @@ export class Outbox {
     for (const pass of this.#passes) pass.reply = undefined
     this.delivered += Math.max(0, received.bytes - this.#received.bytes)
     this.#received = received
+    this.#isResumed = received.passes + this.#passes.length > 0
     return true
   }
 
@@ -100,7 +104,7 @@ export class Outbox {
   }
 
   /**
-   * Asks before much data travels. A refusal leaves the round as it is.
+   * Asks before much data travels. A refusal ends the round only if its journal is from an earlier connection, and so may have outdated passes.
    * @param growth what the next passes of the part will probably add
    */
   async requireRoom(connection: MirrorConnection, part: number, growth: RoomNeed): Promise<void> {
@@ -112,7 +116,10 @@ export class Outbox {
     const needs = this.remainingNeeds
     const need = sumOfNeeds(needs[part] as RoomNeed, { ...net, pieces: net.entries })
     const refusal = await connection.askForRoom(needs.with(part, withBytes(need, Math.min(net.bytes, passSize))))
-    if (refusal !== undefined) throw new NoRoomOnStandby(refusal)
+    if (refusal === undefined) return
+    if (!this.#hasJournal || !this.#isResumed) throw new NoRoomOnStandby(refusal)
+    const roundNeeds = this.#roundNeeds
+    throw new NoRoomOnStandby(refusal, roundNeeds.with(part, sumOfNeeds(roundNeeds[part] as RoomNeed, growth)))
   }
 
   /**
@@ -154,10 +161,13 @@ export class Outbox {
     this.#received = { passes: this.#received.passes + 1, bytes: 0 }
   }
 
+  get #roundNeeds(): RoomNeed[] {
+    return this.#totals.map(({ need, largest }) => withBytes(need, largest))
+  }
+
   #refused(refusal: string): NoRoomOnStandby {
-    const roundNeeds = this.#totals.map(({ need, largest }) => withBytes(need, largest))
     // An incomplete mirror keeps the passes that it has received.
-    return new NoRoomOnStandby(refusal, this.#hasJournal ? roundNeeds : (this.#passes[0]?.needs ?? []))
+    return new NoRoomOnStandby(refusal, this.#hasJournal ? this.#roundNeeds : (this.#passes[0]?.needs ?? []))
   }
 }
 

@@ -54,6 +54,7 @@ export class WriteOnceCopier {
     this.#young = young
     this.#record = new EditedFiles(context.files, copier.original.item.place.path)
     this.edited = this.#record.read()
+    young.ignore(copier.tree, this.edited, context.clock())
   }
 
   /** Only this pass deletes. @returns the time after the scan, which another pass would mostly save */

@@ -1,5 +1,6 @@
 /** The write-once files that an upload may still be writing to. Each scan examines these files again. Pure. */
 import type { Millis } from 'registry/model'
+import { parentOf } from '../../helper/protocol.ts'
 import type { CopyTree } from './copy-tree.ts'
 import { detached } from './packed-entries.ts'
 
@@ -11,14 +12,28 @@ export class YoungFiles {
   isUncompared = true
   /** When each file was last seen to change, on the monotonic clock. */
   readonly changeTimes = new Map<string, Millis>()
+  /** The edited files, which the scans of the last round have left out. */
+  #ignored: ReadonlySet<string> = new Set()
+
+  /** Lets the next scan find the files that no longer count as edited. @param paths may grow during the round */
+  ignore(tree: CopyTree, paths: ReadonlySet<string>, now: Millis): void {
+    for (const path of this.#ignored) {
+      if (paths.has(path)) continue
+      if (tree.hasDirectory(parentOf(path))) tree.update(parentOf(path), { stamp: '' })
+      this.noteChange(path, now)
+    }
+    this.#ignored = paths
+  }
 
   noteChange(path: string, now: Millis): void {
     this.changeTimes.set(detached(path), now)
   }
 
   /** The copy has lost the changes of these paths. */
-  noteRollback(paths: readonly string[], now: Millis): void {
-    for (const path of paths) this.noteChange(path, now)
+  noteRollback(tree: CopyTree, paths: readonly string[], now: Millis): void {
+    for (const path of paths)
+      if (tree.hasDirectory(path)) tree.update(path, { stamp: '' })
+      else this.noteChange(path, now)
   }
 
   /** For an unread file that turns out to be edited. The next scan lists the file, and then notes the time of the change. */
