@@ -130,8 +130,10 @@ export const mirrorBugs: Record<string, PlantedBug> = {
   },
   'the age of an upload is judged after the transfer': {
     file: 'recovery/mirror/write-once-copier.ts',
-    find: 'listed.changedAt > oldBefore',
-    replace: 'listed.changedAt > (this.#young.isUncompared ? Date.now() - youthDuration : oldBefore)',
+    find: 'this.#noteYoungFiles(slice.listing, oldBefore)',
+    // A small slice is still in the outbox at this point.
+    replace: `await this.#transfer.baseline.outbox.sendAll(this.#transfer.connection).finally(() =>
+      this.#noteYoungFiles(slice.listing, young.isUncompared ? Date.now() - youthDuration : oldBefore))`,
     data: 'modes',
     symptom: /names a truncated file/,
   },
