@@ -80,6 +80,25 @@ describe('the staging of mounts with a mode', () => {
       assert.deepEqual(read(path), { a: 'first', 'album/b': 'replaced', 'album/new/c': 'added' })
     })
 
+    it('lacks the older file of a name that is reused just before the pause, and deleted just after it', async () => {
+      const sources = [site.source('data', '/srv/data', 'linked'), site.source('db')]
+      const touch = (): bigint => {
+        fs.writeFileSync(`${site.root}/clock`, 'x')
+        return fs.statSync(`${site.root}/clock`, { bigint: true }).ctimeNs
+      }
+      site.freeze = async (work) => {
+        put(data, { a: null })
+        put(data, { a: 'of a later row' })
+        // The clock of the ctimes advances in steps.
+        for (const replacedAt = touch(); touch() === replacedAt;);
+        await work(new AbortController().signal)
+        put(data, { a: null })
+        return 0
+      }
+      const { cwd } = (await site.stage(sources, { hasWriter: true })).view('shop.db', sources, {})
+      assert.deepEqual(fs.readdirSync(`${cwd}/data/data`), ['album'])
+    })
+
     it('looks only at the files of the changed directories after the pause', async () => {
       settle()
       const visited: string[] = []

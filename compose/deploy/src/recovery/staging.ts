@@ -238,6 +238,7 @@ export class Stagings {
     const work = async (signal?: AbortSignal): Promise<void> => {
       at = now()
       for (const { content } of copies) await content.finalPass(signal)
+      for (const tree of trees) tree.noteFreeze()
     }
     if (writers.length === 0 || copies.length === 0) await work()
     else pause = await this.#freezer.whileFrozen({ containers: writers, limit }, work)

@@ -3,7 +3,8 @@
  * it during the upload.
  *
  * A backup applies the additions and deletions before the freeze, and only the additions after it. The tree then has each file that existed
- * during the freeze, unless the file was created and deleted between these two passes.
+ * during the freeze, unless the file was created and deleted between these two passes. The second pass also removes a file that was deleted
+ * before the freeze, because a row of the backup may name a later file with the same name.
  *
  * Several backups can read the tree at once. An entry is removed only if each earlier backup omits it. Otherwise the later backup omits the entry.
  * A backup that inserts its copies of the edited files has the tree for itself, because each backup needs the copies from its own pause.
@@ -12,7 +13,7 @@ import assert from 'node:assert/strict'
 import { isUtf8 } from 'node:buffer'
 import fs from 'node:fs'
 import { posix } from 'node:path'
-import { toBuffer } from '../../helper/protocol.ts'
+import { toBuffer, toBytes } from '../../helper/protocol.ts'
 import { messageOf } from '../../model/errors.ts'
 import { Fingerprints } from '../fingerprints.ts'
 import { removePaths } from '../programs.ts'
@@ -37,9 +38,11 @@ export interface TreeReading extends ReadingRules {
   bytes: number
   /** Why restic has to read the original instead; '' if the tree is complete. */
   obstacle: string
+  /** The time of the freeze in nanoseconds, by the clock that sets the ctimes. */
+  frozenAt?: bigint
 }
 
-/** `all` visits every file. The others visit only the directories that have changed, and `additions` removes nothing. */
+/** `all` visits every file. The others visit only the directories that have changed, and `additions` removes nothing that the freeze had. */
 export type PassExtent = 'all' | 'changes' | 'additions'
 
 /** restic compares each file with each omitted path. Further deleted files stay in the backup, which loses nothing. */
@@ -129,6 +132,22 @@ export class LinkTree {
     }
   }
 
+  /** Call during the freeze. Never fails, but notes an obstacle in the reading. */
+  noteFreeze(reading: TreeReading): void {
+    try {
+      fs.utimesSync(this.#directory, new Date(), new Date())
+      reading.frozenAt = fs.statSync(this.#directory, { bigint: true }).ctimeNs
+    } catch (error) {
+      this.#noteFailure(reading, error)
+    }
+  }
+
+  /** If only the tree has a name for a file, the file's ctime is the time of its deletion. */
+  #wasDeletedBeforeFreeze({ frozenAt = 0n }: TreeReading, path: string): boolean {
+    const stats = fs.lstatSync(toBuffer(toBytes(this.top) + path), { bigint: true })
+    return stats.isFile() && stats.nlink === 1n && stats.ctimeNs < frozenAt
+  }
+
   #noteFailure(reading: TreeReading, error: unknown): void {
     this.#known = new Fingerprints()
     reading.obstacle ||= `its hard links cannot be updated (${messageOf(error)})`
@@ -138,7 +157,7 @@ export class LinkTree {
     const others = [...this.#readings].filter((each) => each !== reading)
     const { excluded, omitted } = reading
     const mayRemove = (path: string): boolean => {
-      if (extent === 'additions') return false
+      if (extent === 'additions' && !this.#wasDeletedBeforeFreeze(reading, path)) return false
       if (others.every((other) => other.omitted.has(path))) return true
       if (omitted.size < omittedMax && isUtf8(toBuffer(path))) omitted.add(path)
       return false

@@ -32,6 +32,8 @@ export interface LinkedData {
   reading: Readonly<TreeReading>
   /** Never fails. */
   update(extent: PassExtent, isEdited: IsEdited): Promise<void>
+  /** As `LinkTree.noteFreeze`. */
+  noteFreeze(): void
   /** As `LinkTree.insert`. */
   insert(copy: string, paths: ReadonlySet<string>): Promise<void>
   /** Call when the uploads have ended. Never fails. */
@@ -171,6 +173,7 @@ export class LinkTrees {
       directory,
       reading,
       update: (extent, isEdited) => this.#queues.run(id, () => tree.update(reading, extent, isEdited)),
+      noteFreeze: () => tree.noteFreeze(reading),
       insert: (copy, paths) => this.#queues.run(id, () => tree.insert(reading, copy, paths)),
       release: () => tree.close(reading),
     }

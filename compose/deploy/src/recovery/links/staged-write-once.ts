@@ -108,6 +108,11 @@ export class StagedWriteOnce {
     await this.#tree?.update(extent, (found) => this.#isEdited(found))
   }
 
+  /** Call during the pause. Never fails. */
+  noteFreeze(): void {
+    this.#tree?.noteFreeze()
+  }
+
   /** Call when `copy` is complete. @returns false if the pause has missed an edited file */
   async complete(): Promise<boolean> {
     const { search, excluded } = this.#settings
