@@ -95,7 +95,9 @@ describe('2 GB of photos, with the link to the standby cut every 30 seconds', ()
     assert.ok(bytes <= 2.4e9, `${bytes} bytes have travelled`)
   })
 
-  it('are in the mirror with their content and their rows', () => {
+  it('are in the mirror with their content and their rows', async () => {
+    // The standby applies a round after confirming it, and before the next round.
+    await untilMirrored(gallery, 'host3')
     const sums = 'find . -type f | LC_ALL=C sort | xargs sha256sum'
     const copies = Object.entries(mirrorOn(gallery, 'host3').copies)
     for (const volume of ['photos', 'rows']) {
