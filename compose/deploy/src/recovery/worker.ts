@@ -196,6 +196,8 @@ export class RecoveryWorker {
   }
 
   standBy(plan: PlanWithData, source: MirrorSource | null): Promise<StandbyState> {
+    // The list of a former owner's files would count against the memory of the other projects.
+    if (source) this.#closeSender(plan.project)
     return this.#standby.standBy(plan, source ?? undefined)
   }
 
@@ -233,8 +235,7 @@ export class RecoveryWorker {
 
   /** For a project whose unit no longer concerns this host. */
   forgetUnit(project: string): Promise<void> {
-    this.#senders.get(project)?.close()
-    this.#senders.delete(project)
+    this.#closeSender(project)
     new MirrorRecords(this.#context.files, project).forgetOwnership()
     return this.removeMirror(project)
   }
@@ -308,6 +309,11 @@ export class RecoveryWorker {
     }
     this.#standing = checks.some(({ CheckID }) => CheckID === abandonedCheckId) ? 'abandoned' : 'member'
     return nextIndex(before, index)
+  }
+
+  #closeSender(project: string): void {
+    this.#senders.get(project)?.close()
+    this.#senders.delete(project)
   }
 
   async #followHistories(): Promise<void> {

@@ -12,7 +12,7 @@ import { beginDeployment } from '../projects/deployment.ts'
 export type StandbyTargets = ReadonlyMap<string, string>
 
 const pollInterval: Millis = 1000
-/** The time for the first copy of the data, or for another long round, does not count. */
+/** Excludes the duration of the first copy and of other long rounds. */
 const armingTimeout: Millis = 120_000
 
 /** @throws Refusal if a host cannot stand by. The units then get their former standbys again. */

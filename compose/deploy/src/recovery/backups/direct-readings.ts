@@ -1,6 +1,6 @@
 /**
  * Keeps restic from trusting the stamp of a file that it may have read during a write. This concerns the data that restic reads directly or
- * through hard links. restic skips a file whose stamp is that of the previous snapshot, and cannot be told to read a single file again.
+ * through hard links. restic skips a file with the same stamp as in the previous snapshot, and has no option to reread a single file.
  *
  * Before an upload, the host waits for the writes that have begun, and flushes the files. Any later write sets the mtime. A file with an
  * mtime from the time of the upload is therefore suspect, and gets a new ctime before the next upload. The new ctime makes restic read the

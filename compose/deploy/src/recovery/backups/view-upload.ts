@@ -1,5 +1,5 @@
 /**
- * Uploads one view, and notices if the data behind the view is taken away meanwhile. restic would save a snapshot without that data, or crash.
+ * Uploads one view, and fails if the view's data is deleted or moved during the upload. restic would save a snapshot without that data, or crash.
  * restic 0.18.0 can also crash if a service deletes a directory that restic is reading directly, so a crashed upload is repeated.
  */
 import { setTimeout as pause } from 'node:timers/promises'
@@ -25,7 +25,7 @@ async function uploadWatched(restic: Restic, repository: Repository, upload: Upl
   const { requireIntact, isLive, signal } = upload
   await requireIntact()
   const ending = new AbortController()
-  // Otherwise restic fails by itself when a file vanishes.
+  // For a copy, restic reports a missing file as an error, so no check is needed.
   if (isLive) watch(requireIntact, ending.signal).catch((error) => ending.abort(error))
   try {
     await restic.upload(repository, {

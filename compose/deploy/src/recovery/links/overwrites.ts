@@ -8,7 +8,7 @@ import fs, { type BigIntStats } from 'node:fs'
 import { crc32 } from 'node:zlib'
 import type { Millis } from 'registry/model'
 import { readFound } from '../databases/sqlite-headers.ts'
-import { quietUntilNow } from '../trees/settled-stamps.ts'
+import { quietUntilNow, timeSlack } from '../trees/settled-stamps.ts'
 import type { FoundEntry } from '../trees/walk.ts'
 
 interface Sample {
@@ -29,8 +29,6 @@ const newSamplesMax = 1000
 /** The first walk samples the files that were written within this time. */
 const firstReach: Millis = 86_400_000
 const recentTime: Millis = 30_000
-/** Some file systems round their times. */
-const timeSlack: Millis = 2000
 const block = Buffer.alloc(blockSize)
 
 export class Overwrites {

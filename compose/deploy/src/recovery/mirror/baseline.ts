@@ -52,7 +52,7 @@ export class Baseline {
 
   /** An estimate, in bytes. */
   get memory(): number {
-    return this.parts.reduce((sum, { tree }) => sum + tree.memory, 0)
+    return this.parts.reduce((sum, { tree, young }) => sum + tree.memory + (young?.memory ?? 0), 0)
   }
 
   /** An estimate of the bytes that have yet to reach the standby. */

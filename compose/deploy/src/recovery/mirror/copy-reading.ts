@@ -3,9 +3,9 @@ import fs from 'node:fs'
 import { posix } from 'node:path'
 import { toBytes } from '../../helper/protocol.ts'
 import { type BlockSums, type FileReading, readSums } from '../trees/block-sums.ts'
+import { walkPaths } from '../trees/selection.ts'
 import type { ListedEntry } from '../trees/tree.ts'
 import { listedEntryOf, metadataOf, openFile, pathOfDescriptor, readAttributes } from '../trees/tree.ts'
-import { walkPaths } from '../trees/walk.ts'
 import type { ExaminedEntry } from './round-protocol.ts'
 
 /** The owner names the paths, so the walk takes one name at a time, and follows no link. */

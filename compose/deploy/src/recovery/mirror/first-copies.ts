@@ -26,7 +26,8 @@ export async function adoptOldData(
   parts: readonly (UnitPart & { copy: MirrorCopy })[],
   mayReuseData: boolean,
 ): Promise<void> {
-  const { oldCopies = {}, provenPaths = [] } = (mayReuseData && records.handover) || {}
+  const handover = mayReuseData ? records.handover : undefined
+  const { oldCopies = {}, provenPaths = [] } = handover ?? {}
   const unpacked = unpackedCopiesOf(context, project)
   records.saveHandover(undefined)
   for (const { job, item, copy } of parts) {

@@ -85,7 +85,10 @@ export class MirrorCheck {
     const unread = this.#unread
     let count = 0
     let regions = 0
-    while (count < unread.length && regions < regionsPerStep) regions += (unread.at(-++count) as Portion).regions
+    while (count < unread.length && regions < regionsPerStep) {
+      count++
+      regions += (unread.at(-count) as Portion).regions
+    }
     const ranges = unread.slice(-count).map(({ range }) => range)
     const inMirror = await connection.call('checksums', seed, ranges)
     for (const [at, [part, path, first, end]] of ranges.entries()) {

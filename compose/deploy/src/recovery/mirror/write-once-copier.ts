@@ -44,6 +44,8 @@ export class WriteOnceCopier {
   readonly #transfer: Transfer
   readonly #young: YoungFiles
   readonly #record: EditedFiles
+  /** Saved once for each slice, because each save rewrites the whole list. */
+  readonly #unsavedEdited: string[] = []
   #missingEdited: ReadonlySet<string> = new Set()
   #replaced: ReplacedFiles | undefined
 
@@ -116,6 +118,7 @@ export class WriteOnceCopier {
         for (const path of await this.#sendSlice(slice, isBeforeMoment)) kept.push(path)
       } finally {
         this.#noteYoungFiles(slice.listing, oldBefore)
+        if (this.#unsavedEdited.length > 0) this.#record.add(this.#unsavedEdited.splice(0))
       }
     // A directory gets its stamp only now, so that the scan after a failure finds the files that were not sent.
     const unfinished = differences.unfinished.union(new Set([...kept, ...kept.map(parentOf)]))
@@ -147,9 +150,10 @@ export class WriteOnceCopier {
     const { paths } = reading.listed
     const isDatabase = isSqlite(reading.file)
     if (!isDatabase && !(await isOverwritten(this.#transfer.baseline.seed, reading))) return
-    const edited = isDatabase ? paths.flatMap(sqliteFilesOf) : paths
-    this.#record.add(edited)
-    for (const path of edited) this.edited.add(path)
+    for (const path of isDatabase ? paths.flatMap(sqliteFilesOf) : paths) {
+      this.edited.add(path)
+      this.#unsavedEdited.push(path)
+    }
   }
 
   /** @param oldBefore by the wall clock at the time of the scan, because the transfer may take hours */

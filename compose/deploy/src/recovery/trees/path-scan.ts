@@ -2,8 +2,9 @@
 import type { CopyTree } from './copy-tree.ts'
 import { Differences } from './differences.ts'
 import { unpackListed } from './packed-entries.ts'
+import { walkPaths } from './selection.ts'
 import { stampOf } from './tree.ts'
-import { type FoundEntry, type WalkSettings, walkPaths } from './walk.ts'
+import type { FoundEntry, WalkSettings } from './walk.ts'
 
 interface PathScanSettings extends Omit<WalkSettings, 'isStrict'> {
   paths: ReadonlySet<string>

@@ -1,5 +1,5 @@
 /** Measures a file or a directory with all its entries. */
-import { type FoundEntry, walkTree } from './walk.ts'
+import { type FoundEntry, type VisitEntries, walkTree } from './walk.ts'
 
 /** Field names are sent; never rename them. */
 export interface TreeSize {
@@ -15,9 +15,10 @@ export async function measureTree(top: string, excluded: readonly string[], sign
     size.bytes += Number(stats.blocks) * 512
     size.entries++
   }
-  await walkTree(
-    { top, excluded, isStrict: false, signal },
-    { directory: (found, visitEntries) => count(found) ?? visitEntries(), other: count },
-  )
+  const directory = (found: FoundEntry, visitEntries: VisitEntries): Promise<void> => {
+    count(found)
+    return visitEntries()
+  }
+  await walkTree({ top, excluded, isStrict: false, signal }, { directory, other: count })
   return size
 }

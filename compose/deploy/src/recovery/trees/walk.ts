@@ -4,7 +4,7 @@
  * A container can replace any directory with a link to the host's files, so the walk reaches each entry through the descriptor of its directory.
  */
 import fs, { type BigIntStats } from 'node:fs'
-import { nameOf, parentOf, toBuffer, toBytes } from '../../helper/protocol.ts'
+import { toBuffer, toBytes } from '../../helper/protocol.ts'
 import { isTurnOver, nextTurn } from '../turns.ts'
 import { isData } from './foreign-entries.ts'
 
@@ -85,27 +85,6 @@ export async function walkTree(settings: WalkSettings, visitor: Visitor): Promis
     }
   }
   await visit(nativePath(prefix), '')
-}
-
-/** Visits only these paths and the directories on their way, one name at a time. */
-export function walkPaths(
-  settings: WalkSettings,
-  paths: Iterable<string>,
-  visit: (found: FoundEntry, readNames: () => string[]) => undefined,
-): Promise<void> {
-  const ways = new Map<string, Set<string>>()
-  for (const path of paths)
-    for (let each = path; each !== ''; each = parentOf(each))
-      if (!['', '.', '..'].includes(nameOf(each)))
-        ways.set(parentOf(each), (ways.get(parentOf(each)) ?? new Set<string>()).add(nameOf(each)))
-  return walkTree(settings, {
-    directory: (found, visitEntries) =>
-      visitEntries((readNames) => {
-        visit(found, readNames)
-        return [...(ways.get(found.path) ?? [])]
-      }),
-    other: (found) => visit(found, () => []),
-  })
 }
 
 export const pathOfDescriptor = (descriptor: number): string => `/proc/${process.pid}/fd/${descriptor}`

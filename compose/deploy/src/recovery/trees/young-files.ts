@@ -6,6 +6,7 @@ import { detached } from './packed-entries.ts'
 
 /** A file is young until it has not changed for this long. */
 export const youthDuration: Millis = 60_000
+const bytesPerFile = 130
 
 export class YoungFiles {
   /** Whether the entries come from the copy's disk, and no pass has compared all of them with the original. */
@@ -14,6 +15,11 @@ export class YoungFiles {
   readonly changeTimes = new Map<string, Millis>()
   /** The edited files, which the scans of the last round have left out. */
   #ignored: ReadonlySet<string> = new Set()
+
+  /** An estimate, in bytes. */
+  get memory(): number {
+    return this.changeTimes.size * bytesPerFile
+  }
 
   /** Lets the next scan find the files that no longer count as edited. @param paths may grow during the round */
   ignore(tree: CopyTree, paths: ReadonlySet<string>, now: Millis): void {
