@@ -56,7 +56,8 @@ class MirrorHistory implements History {
 
   async run(): Promise<void> {
     const random = this.#random
-    const occasions = [this.#interruptTransfer, this.#lackRoom, this.#lackRoom, this.#refuseAttribute]
+    const occasions = [this.#interruptTransfer, this.#lackRoom, this.#refuseAttribute]
+    const roomShortageRound = random.between(1, this.#settings.rounds - 1)
     this.#createData()
     await this.#pair.standBy()
     for (let round = 1; round <= this.#settings.rounds; round++) {
@@ -67,6 +68,7 @@ class MirrorHistory implements History {
       await this.#faults.recoverFrom(fault, () => this.#busyRound('no fault'))
       await this.#checkMirror()
       if (random.chance(0.15)) for (let count = random.between(2, 4); count > 0; count--) await this.#backUp()
+      if (round === roomShortageRound) await this.#lackRoom()
       if (random.chance(0.12)) await random.pick(occasions)?.call(this)
     }
     if (this.#confirmedAt === undefined) await this.#busyRound('no fault')

@@ -23,7 +23,7 @@ export class RoomShortage {
     const usable = usableSpace(`${standby.root}/srv`)
     this.#reserve = bytes - usable
     if (inodes < Infinity && random.chance(0.5)) {
-      const left = random.between(250, 1000)
+      const left = random.between(250, 700)
       disk.addBallast({ inodes: inodes - left })
       this.description = `the standby has ${left} free inodes`
     } else {
@@ -45,7 +45,7 @@ export class RoomShortage {
     const result = await work().finally(() => this.#standby.watch(() => {}))
     measure()
     assert.ok(least.inodes > 0, 'a round has taken the last inode of the standby')
-    const taken = this.#reserve - least.bytes
+    const taken = Math.round(this.#reserve - least.bytes)
     assert.ok(taken <= tolerance, `a round has taken ${taken} bytes of the standby's reserve`)
     return result
   }

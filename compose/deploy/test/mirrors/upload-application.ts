@@ -93,6 +93,12 @@ export class UploadApplication {
     return [...this.#upload()]
   }
 
+  /** Begins an upload under its final name, so that its directory does not change again. */
+  beginUpload(top: string): string[] {
+    const path = this.#anyPath()
+    return this.#advance(this.#upload(top, path, [path]))
+  }
+
   /** Gives the name of a row to a new file and a new row, without a delay. */
   replaceAtOnce(): string[] {
     const photo = this.#random.pick([...this.#rows])
@@ -148,8 +154,12 @@ export class UploadApplication {
     return (this.#random.pick([...uploads, ...others]) as () => Request).call(this)
   }
 
-  *#upload(top = this.#pick(this.#tops), path = this.#anyPath()): Request {
-    const firstPath = this.#pick([path, path, `${path}.part`, `/incoming/${this.#pick(names)}`])
+  *#upload(
+    top = this.#pick(this.#tops),
+    path = this.#anyPath(),
+    firstPaths = [path, path, `${path}.part`, `/incoming/${this.#pick(names)}`],
+  ): Request {
+    const firstPath = this.#pick(firstPaths)
     if (!this.#reserve(top, [path, firstPath], 'new')) return
     const file = yield* this.#write(top + firstPath)
     if (firstPath !== path) this.#rename(top + firstPath, top + path)

@@ -123,6 +123,7 @@ class UploadHistory implements History {
       if (random.chance(0.2)) await this.#backUp()
       if (random.chance(0.3)) await random.pick(occasions)?.call(this)
     }
+    if (random.chance(0.5)) await this.#restartDuringUploads()
     while (this.#confirmedAt === undefined) await this.#busyRound('no fault')
     await this.#takeOver()
     assert.deepEqual(this.logs, [], 'a host has logged a problem')
@@ -185,6 +186,20 @@ class UploadHistory implements History {
       return (this.#confirmedAt ?? 0) > start
     })
     this.#change(() => this.#application.deleteLibrary())
+  }
+
+  /** The first pass after a restart is slow, and only the time of its scan shows that some uploads are young. */
+  async #restartDuringUploads(): Promise<void> {
+    const pair = this.#pair
+    const application = this.#application
+    this.#change(() => application.finishRequests())
+    for (let count = this.#random.between(2, 6); count > 0; count--) this.#change(() => application.beginUpload(photos))
+    this.#change(() => application.importLibrary(photos, [this.#random.between(100_000, 1e6)]))
+    this.events.push('the owner restarts')
+    await pair.restart(pair.owner)
+    await this.#round('no fault', { ...noLoad, pace: 'slow link' }, {}, false, true)
+    this.#change(() => application.finishRequests())
+    await this.#round('no fault', noLoad, {})
   }
 
   async #changeSettings(): Promise<void> {
