@@ -216,6 +216,46 @@ describe('the transfers to a mirror', () => {
       assert.deepEqual(fs.readdirSync(copyOf('uploads')), [])
     })
 
+    describe('in more directories than the first pause examines', () => {
+      const avatar = (): string => `${uploads}/7/avatar`
+      const replaceAvatar = (text: string): void => {
+        fs.writeFileSync(`${uploads}/next`, text)
+        fs.renameSync(`${uploads}/next`, avatar())
+      }
+      beforeEach(async () => {
+        for (let name = 0; name <= 1000; name++) fs.mkdirSync(`${uploads}/${name}`)
+        fs.writeFileSync(avatar(), 'file of the first row')
+        await confirmedRound()
+      })
+
+      it('with one pause for a deletion, if the application reuses no name', async () => {
+        fs.writeFileSync(table, 'second row')
+        aroundPauses(
+          () => {},
+          () => fs.rmSync(avatar(), { force: true }),
+        )
+        pair.pauses = 0
+        await confirmedRound()
+        assert.equal(pair.pauses, 1)
+        assert.deepEqual(fs.readdirSync(`${copyOf('uploads')}/7`), ['avatar'])
+      })
+
+      it('for a reused name, if the application has reused a name before', async () => {
+        replaceAvatar('file of the second row')
+        fs.writeFileSync(table, 'second row')
+        aroundPauses(
+          () => {
+            replaceAvatar('file of the third row')
+            fs.writeFileSync(table, 'third row')
+          },
+          () => fs.unlinkSync(avatar()),
+        )
+        await confirmedRound()
+        assert.equal(mirroredRow(), 'third row')
+        assert.deepEqual(fs.readdirSync(`${copyOf('uploads')}/7`), [])
+      })
+    })
+
     it('and find an edited file that is deleted before a pause, and created again after it', async () => {
       fs.writeFileSync(`${uploads}/index`, 'version 1')
       await confirmedRound()

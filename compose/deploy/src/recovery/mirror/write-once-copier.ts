@@ -83,6 +83,7 @@ export class WriteOnceCopier {
     const budget = isThorough ? Infinity : quickSearchMax
     this.#replaced = new ReplacedFiles(tree, { top, excluded, ignored: this.edited, budget, signal })
     await this.#replaced.search()
+    this.#young.reusesNames ||= this.#replaced.paths.length > 0
   }
 
   /** A row of the moment may name a file that was written just before. @returns false if only another moment can make the copy safe */
@@ -92,7 +93,9 @@ export class WriteOnceCopier {
     if (replaced?.paths.length) await this.#sendSlice({ listing: [], deleted: replaced.paths }, false)
     const { kept } = await this.#pass(false, 'changes')
     const isCertain = (path: string): boolean => !replaced || this.edited.has(path) || replaced.covers(path)
-    return kept.every(isCertain) && this.edited.size === editedCount
+    // A complete search for each deletion would multiply the pauses of a large library, whose names are usually unique.
+    const mayKeepOlderFile = this.#young.reusesNames && !kept.every(isCertain)
+    return !mayKeepOlderFile && this.edited.size === editedCount
   }
 
   /** Call after the last pass. */
@@ -111,6 +114,7 @@ export class WriteOnceCopier {
     const uploads = { young: young.changeTimes, ignored: this.edited, isQuiet }
     const differences = await copier.scan({ extent, uploads, signal: this.#transfer.connection.signal })
     const scanEnd = performance.now()
+    young.reusesNames ||= differences.hasReusedName
     const directories = [...differences.directories]
     const kept = isBeforeMoment ? [] : [...differences.deleted]
     for await (const slice of copier.slicesOf(differences, isBeforeMoment))

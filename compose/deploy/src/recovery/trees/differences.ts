@@ -19,6 +19,8 @@ export class Differences {
   readonly replacedDirectories: string[] = []
   /** The changed directories whose files the scan has left to a later scan. */
   readonly unfinished = new Set<string>()
+  /** Whether a new file has the name of a known file. Only a scan of write-once data looks for that. */
+  hasReusedName = false
   /** An estimate, in bytes. */
   memory = 0
   readonly #tree: CopyTree

@@ -9,7 +9,7 @@ import { nameOf, parentOf, toBytes } from '../../helper/protocol.ts'
 import type { CopyTree } from './copy-tree.ts'
 import { Differences } from './differences.ts'
 import type { IsSettled } from './settled-stamps.ts'
-import { type Entry, inodeOf, stampOf } from './tree.ts'
+import { type Entry, inodeOf, isReplaced, stampOf } from './tree.ts'
 import { type FoundEntry, nativePath, unlessVanished, type VisitEntries, walkTree } from './walk.ts'
 
 /**
@@ -140,8 +140,10 @@ export class TreeScan {
     if (uploads?.ignored.has(path)) return
     if (uploads && extent === 'exact' && tree.get(path)?.isUnread) tree.update(path, { stamp: '', isUnread: false })
     if (tree.hasStamp(path, stampOf(stats))) return
-    const known = uploads && extent !== 'exact' && !uploads.young.has(path) ? tree.get(path) : undefined
-    if (known && hasOnlyOtherLinks(known, stats) && uploads?.isQuiet({ changedAt: Number(stats.ctimeMs) }))
+    const known = uploads && tree.get(path)
+    if (known && isReplaced(known, stats)) this.#differences.hasReusedName = true
+    const mayStayUnread = known && extent !== 'exact' && !uploads.young.has(path)
+    if (mayStayUnread && hasOnlyOtherLinks(known, stats) && uploads.isQuiet({ changedAt: Number(stats.ctimeMs) }))
       tree.update(path, { stamp: stampOf(stats), links: Number(stats.nlink), isUnread: true })
     else this.#add(found)
   }

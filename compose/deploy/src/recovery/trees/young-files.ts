@@ -11,6 +11,8 @@ const bytesPerFile = 130
 export class YoungFiles {
   /** Whether the entries come from the copy's disk, and no pass has compared all of them with the original. */
   isUncompared = true
+  /** Whether a scan has found a new file under the name of a known file. */
+  reusesNames = false
   /** When each file was last seen to change, on the monotonic clock. */
   readonly changeTimes = new Map<string, Millis>()
   /** The edited files, which the scans of the last round have left out. */
