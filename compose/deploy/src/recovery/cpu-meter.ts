@@ -8,23 +8,30 @@ const meters = new AsyncLocalStorage<CpuMeter>()
 export class CpuMeter {
   /** Leaves out other threads and other programs. */
   total: Millis = 0
+  /** Set while the work is running. */
+  #start: Millis | undefined
 
-  /** The hooks slow down all promises, so they last only as long as the work. */
+  /** The hook slows down all promises, so it lasts only as long as the work. */
   async measure<T>(work: () => Promise<T>): Promise<T> {
-    let start: Millis | undefined
-    const before = (): void => {
-      if (meters.getStore() === this) start = threadTime()
-    }
-    const after = (): void => {
-      if (start !== undefined) this.total += threadTime() - start
-      start = undefined
-    }
-    const removeHooks = promiseHooks.createHook({ before, after })
+    const removeHook = promiseHooks.onBefore(() => (meters.getStore() === this ? this.#resume() : this.#stop()))
     try {
       return await meters.run(this, () => Promise.resolve().then(work))
     } finally {
-      removeHooks()
+      removeHook()
+      this.#stop()
     }
+  }
+
+  /** A reading is a system call, so one interval covers all promise callbacks in a row. The next tick follows the last callback. */
+  #resume(): void {
+    if (this.#start !== undefined) return
+    this.#start = threadTime()
+    process.nextTick(() => this.#stop())
+  }
+
+  #stop(): void {
+    if (this.#start !== undefined) this.total += threadTime() - this.#start
+    this.#start = undefined
   }
 }
 

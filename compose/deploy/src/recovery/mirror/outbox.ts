@@ -79,8 +79,8 @@ export class Outbox {
   }
 
   /** Waits for no network, and so may be called during a pause. */
-  add(part: number, bytes: Buffer, need: RoomNeed): void {
-    const changes = this.#spool.add(bytes)
+  add(part: number, chunks: readonly Buffer[], need: RoomNeed): void {
+    const changes = this.#spool.add(chunks, need.bytes)
     const before = this.#totals[part] ?? { need: noNeed, largest: 0 }
     this.#totals[part] = { need: sumOfNeeds(before.need, need), largest: Math.max(before.largest, need.bytes) }
     this.#passes.push({ part, changes, needs: this.#needsWith(part, need) })

@@ -93,7 +93,7 @@ export class PartCopier {
     const add: PassTarget['add'] = (changes, need) => {
       requireMemory(0)
       baseline.outbox.add(this.#part, changes, need)
-      this.#known.unreadBytes = Math.max(0, this.#known.unreadBytes - changes.length)
+      this.#known.unreadBytes = Math.max(0, this.#known.unreadBytes - need.bytes)
     }
     const { top, mode } = this.original
     const { tree } = this

@@ -4,8 +4,8 @@ import fs from 'node:fs'
 import { sizeText } from '../../model/data-places.ts'
 import type { RecoveryContext } from '../context.ts'
 
-/** The bytes themselves, or their place in the file. */
-export type Spooled = Buffer | { position: number; length: number }
+/** The bytes themselves, or their place in the file. The chunks are joined only for sending, because that copy would lengthen the pause. */
+export type Spooled = { chunks: readonly Buffer[]; length: number } | { position: number; length: number }
 
 const inMemoryMax = 32e6
 
@@ -19,13 +19,13 @@ export class Spool {
     this.#context = context
   }
 
-  add(bytes: Buffer): Spooled {
+  add(chunks: readonly Buffer[], length: number): Spooled {
     const { files, host, usableSpace } = this.#context
-    if (this.#inMemory + bytes.length <= inMemoryMax) {
-      this.#inMemory += bytes.length
-      return bytes
+    if (this.#inMemory + length <= inMemoryMax) {
+      this.#inMemory += length
+      return { chunks, length }
     }
-    if (usableSpace(files.directory) < bytes.length)
+    if (usableSpace(files.directory) < length)
       throw new Error(
         `${host} has no room for more than ${sizeText(this.#fileSize + inMemoryMax)} of changes. Free some space`,
       )
@@ -34,6 +34,7 @@ export class Spool {
       this.#file = fs.openSync(path, 'wx+', 0o600)
       fs.unlinkSync(path)
     }
+    const bytes = Buffer.concat(chunks)
     const position = this.#fileSize
     for (let done = 0; done < bytes.length;)
       done += fs.writeSync(this.#file, bytes, done, bytes.length - done, position + done)
@@ -42,7 +43,7 @@ export class Spool {
   }
 
   read(spooled: Spooled): Buffer {
-    if (Buffer.isBuffer(spooled)) return spooled
+    if ('chunks' in spooled) return Buffer.concat(spooled.chunks)
     const bytes = Buffer.allocUnsafe(spooled.length)
     if (fs.readSync(this.#file as number, bytes, 0, bytes.length, spooled.position) < bytes.length)
       throw new Error('the file with the changes of the pause is damaged')
@@ -51,7 +52,7 @@ export class Spool {
 
   /** Call in the order of `add`. */
   release(spooled: Spooled): void {
-    if (Buffer.isBuffer(spooled)) this.#inMemory -= spooled.length
+    if ('chunks' in spooled) this.#inMemory -= spooled.length
     else if (spooled.position + spooled.length === this.#fileSize) this.#closeFile()
   }
 

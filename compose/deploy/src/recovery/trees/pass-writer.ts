@@ -12,7 +12,7 @@ import { type Entry, isDirectory, type Metadata, metadataOf } from './tree.ts'
 
 export interface PassTarget {
   /** Takes a complete pass. @throws Error if the pass is not taken */
-  add(changes: Buffer, need: RoomNeed): void
+  add(changes: readonly Buffer[], need: RoomNeed): void
   /** Resolves when the target is ready for another pass. */
   ready(): Promise<void>
 }
@@ -91,7 +91,7 @@ export class PassWriter {
       this.put(path, this.#tree.get(path) as Entry, 'kept')
     const { freedBytes, freedEntries } = this.#need
     const need = { ...this.#need, freedBytes: Math.max(0, freedBytes), freedEntries: Math.max(0, freedEntries) }
-    if (this.#chunks.length > 0) this.#target.add(Buffer.concat(this.#chunks), need)
+    if (this.#chunks.length > 0) this.#target.add(this.#chunks, need)
     for (const update of this.#updates) update()
     this.#chunks = []
     this.#need = { ...noNeed }
