@@ -5,6 +5,7 @@ import { sizeText } from '../../model/data-places.ts'
 import type { RecoveryContext } from '../context.ts'
 import { reserveOf } from '../programs.ts'
 import { blockSize } from '../trees/block-sums.ts'
+import { sliceSize } from '../trees/listing-slices.ts'
 import { noNeed, type RoomNeed, sumOfNeeds } from '../trees/room-need.ts'
 import { measureTree, type TreeSize } from '../trees/tree-size.ts'
 import type { MirrorCopy } from './mirror-copy.ts'
@@ -16,6 +17,8 @@ const blockSizeMax = 65_536
 /** For the directories and files of the journal itself. */
 const journalEntries = 8
 const inodeReserveMax = 10_000
+const xfsType = 0x58465342
+const xfsBlocksPerUnflushedFile = 6
 
 /** @param needs in the order of the copies @returns a clause with the remedy; undefined if the needs fit */
 export function shortageOf(
@@ -61,7 +64,7 @@ function shortageOnDisk(
   const stats = fs.statfsSync(path)
   const where = (): string => `in ${placeOf(root, path.slice(root.length)).mountPoint} on ${host}`
   const pieceSize = stats.bsize > blockSizeMax ? blockSize : stats.bsize
-  const bytes = need.bytes + need.pieces * pieceSize + need.entries * entrySize
+  const bytes = need.bytes + need.pieces * pieceSize + need.entries * entrySize + unflushedOverheadOf(stats, need)
   const usable = usableSpace(path)
   const borrowable = Math.min(stats.bavail * stats.bsize, reserveOf(stats)) / 2
   if (bytes > usable + Math.min(need.freedBytes + need.freedEntries * entrySize, borrowable))
@@ -77,6 +80,10 @@ function shortageOnDisk(
   const count = (need.entries + journalEntries).toLocaleString('en-US')
   return `the mirror needs ${count} more inodes ${where()}, which can spare only ${spareInodes.toLocaleString('en-US')}. Delete some files`
 }
+
+/** XFS reserves further blocks for each file until the file is flushed. A pass has at most the entries of one slice. */
+const unflushedOverheadOf = ({ type, bsize }: fs.StatsFs, { entries }: RoomNeed): number =>
+  type === xfsType ? Math.min(entries, sliceSize) * xfsBlocksPerUnflushedFile * bsize : 0
 
 const inodeReserveOf = ({ files }: fs.StatsFs): number => Math.min(inodeReserveMax, Math.floor(files / 20))
 

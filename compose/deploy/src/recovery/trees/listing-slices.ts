@@ -7,7 +7,7 @@ import { detached, unpackListed } from './packed-entries.ts'
 import { type Slice, versionOf } from './slice-plan.ts'
 import { type Entry, isFile, type ListedEntry } from './tree.ts'
 
-const sliceSize = 4000
+export const sliceSize = 4000
 
 export class ListingSlices {
   readonly #tree: CopyTree
