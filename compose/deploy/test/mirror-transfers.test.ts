@@ -7,8 +7,9 @@ import { DatabaseSync } from 'node:sqlite'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { CpuMeter } from '../src/recovery/cpu-meter.ts'
 import { MemoryBudget } from '../src/recovery/mirror/memory-budget.ts'
+import { regionSize } from '../src/recovery/trees/block-sums.ts'
 import { MirrorPair } from './mirrors/mirror-pair.ts'
-import { pathsOf, watchFileOperations } from './mirrors/watched-process.ts'
+import { watchFileOperations } from './mirrors/watched-process.ts'
 
 describe('the transfers to a mirror', () => {
   const { now } = Date
@@ -276,23 +277,18 @@ describe('the transfers to a mirror', () => {
   })
 
   it('do not delay a takeover while the standby describes its mirror', async () => {
-    addUploads('photo', 20, 100_000)
+    const regionCount = 40
+    addUploads('video', 1, regionCount * regionSize)
     await confirmedRound()
     await pair.restart(pair.owner)
-    const copy = copyOf('uploads')
     const takeover = Promise.withResolvers<number>()
-    const opened = new Set<string>()
-    let hasBegun = false
-    pair.standby.process.onOperation = (operation) => {
-      const path = operation.name === 'open' && pathsOf(operation).find((each) => each.startsWith(`${copy}/`))
-      if (path) opened.add(path)
-      if (!path || hasBegun) return
-      hasBegun = true
-      takeover.resolve(pair.take())
+    let readRegions = 0
+    pair.standby.process.onOperation = ({ name, args }) => {
+      if (name === 'read' && args[3] === regionSize && ++readRegions === 1) takeover.resolve(pair.take())
     }
     assert.equal((await pair.round()).confirmed, undefined)
     await takeover.promise
-    assertBelow(opened.size, 20)
+    assertBelow(readRegions, regionCount)
     assert.deepEqual(checksumsIn(`${pair.standby.root}/srv/uploads`), checksumsIn(uploads))
   })
 
