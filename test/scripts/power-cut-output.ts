@@ -9,7 +9,14 @@ export function assertRecovery(output: string): void {
       [...part.matchAll(/^\d+ +(\d+) +(\d+) +(\d+)(?: +(?:-|\d+ on \w+))?$/gm)].map((row) => row.slice(1).map(Number)),
     )
   const [host1 = 0, host2 = 0] = before.at(-1) ?? []
-  assert.ok(host1 > 0 && host2 > 0 && host1 + host2 === 10, output)
+  assert.equal(host1 + host2, 10, output)
+  // DNS answers in random order, so one host gets all ten requests of a second once in 512 runs.
+  const lastSeconds = before.slice(-3)
+  for (const host of [0, 1])
+    assert.ok(
+      lastSeconds.some((row) => (row[host] ?? 0) > 0),
+      output,
+    )
   assert.deepEqual(after.at(-1), [0, 10, 0], output)
   const failures = after.reduce((sum, [, , failed = 0]) => sum + failed, 0)
   assertMentions(output, `${failures} of ${after.length * 10} requests`, '--power-on')
