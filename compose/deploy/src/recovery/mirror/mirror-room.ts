@@ -42,7 +42,7 @@ export async function wouldFitInstead(
 ): Promise<boolean> {
   for (const parts of partsByDisk(copies)) {
     const stats = fs.statfsSync((copies[parts[0] as number] as MirrorCopy).directory)
-    let spareBytes = Math.min(0, stats.bavail * stats.bsize - reserveOf(stats))
+    let spareBytes = stats.bavail * stats.bsize - reserveOf(stats)
     let spareInodes = stats.files === 0 ? Infinity : stats.ffree - inodeReserveOf(stats)
     for (const part of parts) {
       const present = await measureTree((copies[part] as MirrorCopy).directory, [], signal)
