@@ -200,7 +200,7 @@ class MirrorHistory implements History {
   /** ext4 has only one block for the extended attributes of a file, so the standby cannot apply this round. */
   async #refuseAttribute(): Promise<void> {
     const { disks } = this.#faults
-    if (disks?.standby.fileSystem !== 'ext4' || disks.owner.fileSystem === 'ext4') return
+    if (disks?.standby.fileSystem !== 'ext4' || disks.owner.fileSystem !== 'xfs') return
     await this.#catchUp()
     this.#addBatch(1, 200)
     this.#change(() => this.#writer.change([this.#pair.owner.root + batchPath], 1, 'set_large_attribute'))

@@ -171,7 +171,7 @@ def set_attribute():
 
 
 def set_large_attribute():
-    """Fits on XFS and btrfs, but not on ext4."""
+    """Fits on XFS, but neither on ext4 nor on the small btrfs of these tests."""
     os.setxattr(any_file(), 'user.large', dice.randbytes(10_000))
 
 
