@@ -19,6 +19,7 @@ const minute = 60_000
 
 class HandoverBench extends UnitBench {
   readonly errors: string[] = []
+  readonly notices: string[] = []
   /** Changes the datagrams that host2 sends. */
   rewriteReply = (datagram: Buffer): Buffer => datagram
 
@@ -36,7 +37,9 @@ class HandoverBench extends UnitBench {
   }
 
   override contextOf(host: string): RecoveryContext {
-    return { ...super.contextOf(host), log: (level, text) => void (level === 'error' && this.errors.push(text)) }
+    const log: RecoveryContext['log'] = (level, text) =>
+      void (level === 'error' ? this.errors : this.notices).push(text)
+    return { ...super.contextOf(host), log }
   }
 
   override failoverPartsOf(host: string): Pick<FailoverContext, 'clock' | 'fences' | 'openHeartbeatLink'> {
@@ -176,7 +179,7 @@ describe('a handover', function () {
         failovers.handOverUnit(unit).catch(() => {})
         await until('the backlog', () => bench.tick(1).then(async () => (await ownership()).mirror?.backlog))
         await until('the progress', () => bench.tick(1).then(() => failovers.handoverProgress(unit)))
-        assertMentions(failovers.handoverProgress(unit), '2.3 GB left, about 15 minutes')
+        assertMentions(failovers.handoverProgress(unit), '2.3 GB to send, about 15 minutes')
         assert.equal((await ownership()).changedAt, changedAt)
       } finally {
         Object.defineProperty(UnitRounds.prototype, 'state', state)
@@ -235,6 +238,14 @@ describe('a handover', function () {
       await bench.expect('prune --yes shop')
       await bench.pass(6)
       assert.equal(await lostWrites(), undefined)
+    })
+
+    it('and logs no command that would delete the data before the comparison', async () => {
+      await bench.protect()
+      await handOverWithout((rows) => put(rows, { file: 'newer' }))
+      const removal = bench.notices.filter((text) => text.startsWith('removed '))
+      assertMentions(removal, 'handover', 'docker rollcall prune')
+      assert.doesNotMatch(removal.join('\n'), /\brm\b/)
     })
 
     it('and keeps the other volume of a database too, but not its uploads', async () => {

@@ -95,9 +95,9 @@ export interface MirrorBacklog {
   duration?: Millis | undefined
 }
 
-/** Such as `2.3 GB left, about 15 minutes`. */
+/** Such as `2.3 GB to send, about 15 minutes`. */
 export const backlogText = ({ bytes, duration }: MirrorBacklog): string =>
-  `${sizeText(bytes)} left${duration === undefined ? '' : `, about ${ageText(Math.max(1000, duration))}`}`
+  `${sizeText(bytes)} to send${duration === undefined ? '' : `, about ${ageText(Math.max(1000, duration))}`}`
 
 export interface MirrorProblem {
   /**

@@ -109,7 +109,7 @@ describe('2 GB of photos, with the link to the standby cut every 30 seconds', ()
   })
 
   it('were named by status while they were waiting', () =>
-    assertMentions(statusOutputs.join('\n'), /host3 \([\d.]+ [MG]B left, about \d+ (second|minute)s?\)/))
+    assertMentions(statusOutputs.join('\n'), /host3 \([\d.]+ [MG]B to send, about \d+ (second|minute)s?\)/))
 
   it('have left the service running on its owner', () => {
     assert.equal(ownershipOf(cluster, 'gallery/_data').owner, 'host2')

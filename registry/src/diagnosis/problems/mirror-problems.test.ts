@@ -68,7 +68,7 @@ describe('failing rounds', () => {
   it('say how much data waits, as a missing standby does', async () => {
     const mirror = { problem: failingFor(20 * minute), backlog: { bytes: 2.3e9, duration: 15 * minute } }
     for (const changes of [{}, disarmed])
-      assertMentions(texts(await blog(mirror, changes)), '2.3 GB left, about 15 minutes')
+      assertMentions(texts(await blog(mirror, changes)), '2.3 GB to send, about 15 minutes')
   })
 
   it('are no problem while the unit is stopped or being updated', async () => {

@@ -119,14 +119,14 @@ describe('the data that waits for a standby', () => {
   it('is beside the standby, in JSON, and on the pages', async () => {
     const sites = await blog({ backlog })
     assert.deepEqual(lineOf(sites).Backlog, { Bytes: 2.3e9, Seconds: 900 })
-    assert.equal(standbyText(lineOf(sites)), 'host2, host1 (2.3 GB left, about 15 minutes)')
-    assertMentions(await sites.read('projects/blog'), '2.3 GB left, about 15 minutes')
+    assert.equal(standbyText(lineOf(sites)), 'host2, host1 (2.3 GB to send, about 15 minutes)')
+    assertMentions(await sites.read('projects/blog'), '2.3 GB to send, about 15 minutes')
   })
 
   it('has no time before the owner has measured a rate', async () => {
     const sites = await blog()
     await ownMirrored(sites, { loss: 0, backlog: { bytes: 5e8 } }, { isArmed: false })
-    assert.equal(standbyText(lineOf(sites)), 'host2, host1 (not ready: 500 MB left)')
+    assert.equal(standbyText(lineOf(sites)), 'host2, host1 (not ready: 500 MB to send)')
   })
 
   it('is left out if it is damaged or belongs to another epoch, and the unit keeps its standby', async () => {

@@ -192,7 +192,9 @@ export class ProjectFailover {
       ownership !== undefined && !ownership.isSuspended && ownership.epoch === before?.epoch && before.hash !== ''
     for (const obstacle of obstacles) this.#fail(obstacleText(obstacle))
     if (unit.standby && !standby)
-      this.#deployment.warn(`${unitTitle(members)} has no standby until ${unit.standby} is back.`)
+      this.#deployment.warn(
+        `${unitTitle(members)} has no standby until ${unit.standby} is back. If the standby is still missing then, run "docker rollcall protect ${project}".`,
+      )
     this.#warnOfEnd(before?.members ?? [])
     this.#warnOfLeftData(unit, before)
     // The former standby resumes its role when it returns, unless another host receives the backups now.

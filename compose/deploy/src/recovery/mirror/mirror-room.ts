@@ -68,7 +68,7 @@ function shortageOnDisk(
   const usable = usableSpace(path)
   const borrowable = Math.min(stats.bavail * stats.bsize, reserveOf(stats)) / 2
   if (bytes > usable + Math.min(need.freedBytes + need.freedEntries * entrySize, borrowable))
-    return `the mirror needs ${sizeText(bytes)} more ${where()}, which can spare only ${sizeText(usable)}. Free some space`
+    return `the mirror needs ${sizeText(bytes)} ${where()}, but only ${sizeText(usable)} are free beyond a reserve of ${sizeText(reserveOf(stats))}. Free some space on ${host}, or delete data of the project`
   // btrfs has no limit.
   if (stats.files === 0) return undefined
   const inodeReserve = inodeReserveOf(stats)
@@ -78,7 +78,7 @@ function shortageOnDisk(
   const borrowed = Math.min(isTemporary ? Infinity : need.freedEntries, Math.min(stats.ffree, inodeReserve) / 2)
   if (need.entries + journalEntries <= spareInodes + borrowed) return undefined
   const count = (need.entries + journalEntries).toLocaleString('en-US')
-  return `the mirror needs ${count} more inodes ${where()}, which can spare only ${spareInodes.toLocaleString('en-US')}. Delete some files`
+  return `the mirror needs ${count} inodes ${where()}, but only ${spareInodes.toLocaleString('en-US')} are free beyond the reserve. Delete files on ${host}, or files of the project`
 }
 
 /** XFS reserves further blocks for each file until the file is flushed. A pass has at most the entries of one slice. */
