@@ -153,12 +153,11 @@ async function retire(
       unshared.push(item)
   const removals: string[] = []
   const records = new MirrorRecords(files, project)
-  const isOfHandover = (containerIds: readonly string[]): boolean => old.every(({ Id }) => containerIds.includes(Id))
   for (const item of unshared) {
     const step = await prepareSettingAside(context, item, changeId(project, context.now()))
     if (step === undefined) continue
     const { handover, oldData } = records
-    const isHandedOver = handover !== undefined && isOfHandover(handover.containerIds)
+    const isHandedOver = handover !== undefined && old.every(({ Id }) => handover.containerIds.includes(Id))
     const unproven = oldData.unproven.filter((path) => fs.existsSync(root + path))
     if (isHandedOver) records.saveOldData({ ...oldData, unproven: [...unproven, step.oldCopy] })
     step.setAside()
@@ -174,10 +173,8 @@ async function retire(
   for (const { volume, place } of unshared)
     if (volume && placeOf(root, place.path).isEmpty) await engine.volumes.remove(volume).catch(() => {})
   const names = old.map(({ Names }) => Names[0]?.slice(1)).join(', ')
-  // The old data of a handover becomes the next mirror, or has lost writes.
-  const outcome = isOfHandover(records.handover?.containerIds ?? [])
-    ? 'a handover has replaced. "docker rollcall prune" lists the old data, unless that data becomes the next mirror'
-    : `a restore or a takeover has replaced. To delete the old data: ${removals.join('; ') || 'there is none'}`
-  log('info', `removed ${names}, which ${outcome}`)
+  // The old data may have lost writes, or become the next mirror. `prune` tells which data is redundant.
+  const advice = removals.length > 0 ? '. To review the old data, run "docker rollcall prune --dry-run"' : ''
+  log('info', `removed ${names}, which a restore, a takeover or a handover has replaced${advice}`)
   return removals
 }

@@ -68,7 +68,7 @@ function shortageOnDisk(
   const usable = usableSpace(path)
   const borrowable = Math.min(stats.bavail * stats.bsize, reserveOf(stats)) / 2
   if (bytes > usable + Math.min(need.freedBytes + need.freedEntries * entrySize, borrowable))
-    return `the mirror needs ${sizeText(bytes)} ${where()}, but only ${sizeText(usable)} are free beyond a reserve of ${sizeText(reserveOf(stats))}. Free some space on ${host}, or delete data of the project`
+    return `the mirror needs ${sizeText(bytes)} ${where()}, which has only ${sizeText(usable)} free beyond its reserve of ${sizeText(reserveOf(stats))}. ${remedyOn(host)}`
   // btrfs has no limit.
   if (stats.files === 0) return undefined
   const inodeReserve = inodeReserveOf(stats)
@@ -78,8 +78,11 @@ function shortageOnDisk(
   const borrowed = Math.min(isTemporary ? Infinity : need.freedEntries, Math.min(stats.ffree, inodeReserve) / 2)
   if (need.entries + journalEntries <= spareInodes + borrowed) return undefined
   const count = (need.entries + journalEntries).toLocaleString('en-US')
-  return `the mirror needs ${count} inodes ${where()}, but only ${spareInodes.toLocaleString('en-US')} are free beyond the reserve. Delete files on ${host}, or files of the project`
+  return `the mirror needs ${count} inodes ${where()}, which has only ${spareInodes.toLocaleString('en-US')} free beyond its reserve. ${remedyOn(host)}`
 }
+
+const remedyOn = (host: string): string =>
+  `Free some space on ${host}, or delete files that the project no longer needs`
 
 /** XFS reserves further blocks for each file until the file is flushed. A pass has at most the entries of one slice. */
 const unflushedOverheadOf = ({ type, bsize }: fs.StatsFs, { entries }: RoomNeed): number =>
