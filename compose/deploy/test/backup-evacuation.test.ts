@@ -43,9 +43,6 @@ describe('the backups of a host that is removed', () => {
     }, [])
     if (failure) throw failure
   }
-  const setOldRelease = (host: 'host1' | 'host3'): void => {
-    bench.containerOn(host, 'network')!.Labels['rollcall.recovery'] = '4'
-  }
   /** Gives host3 a repository with one later backup. */
   async function backUpToHost3(): Promise<Record<string, number>> {
     await bench.expect('drain host1')
@@ -87,9 +84,9 @@ describe('the backups of a host that is removed', () => {
     assertMentions(bench.log, 'also has the data')
   })
 
-  it("are merged into the receiver's repository if the host runs release 0.8.0, also twice", async () => {
-    setOldRelease('host1')
+  it("are merged into the receiver's repository if the project is down, also twice", async () => {
     const later = await backUpToHost3()
+    await bench.expect('compose down')
     for (let run = 0; run < 2; run++) {
       await evacuate()
       assert.deepEqual(arrivalsOn(bench, 'host3'), { ...early, ...later })

@@ -1,7 +1,7 @@
 /**
  * Brings the repositories of a host that is about to leave to the other hosts. The recovery process passes on each history that has a
- * receiver. The rest travels as a tar archive through this machine, which needs neither a password nor a certain release, and keeps the
- * times of arrival. The leaving host keeps its copy of those repositories.
+ * receiver. The rest travels as a tar archive through this machine, which needs no password, and keeps the times of arrival.
+ * The leaving host keeps its copy of those repositories.
  */
 import { fail } from 'rollcall-installer/lib/errors'
 import { inParallel } from 'rollcall-installer/lib/waiting'
@@ -22,8 +22,6 @@ interface Keeper {
 
 interface Destination extends Keeper {
   repositories: StoredRepository[]
-  /** False for release 0.8.0. */
-  canMerge: boolean
 }
 
 /** Call after the drain. @param others the hosts that stay */
@@ -37,13 +35,11 @@ export async function evacuateBackups(cluster: Resources, host: Keeper, others: 
   const remaining = (await host.machine.backups.repositories()).filter(({ snapshotIds }) => snapshotIds.length > 0)
   const recovery = new RecoveryHosts(cluster)
   try {
-    const merging = (await recovery.knowingMirrors()).map(({ name }) => name)
     for (const repository of remaining) {
       const destinations = await inParallel(others, async ({ name, machine }) => ({
         name,
         machine,
         repositories: await machine.backups.repositories(),
-        canMerge: merging.includes(name),
       }))
       const destination = await chooseDestination(cluster, repository, destinations)
       await copyRetention(host, destination, projectOf(repository))
@@ -86,7 +82,6 @@ async function chooseDestination(
     hasData(destination),
     // A renamed service has the data under its new name.
     !assignment && projectDataOn(destination).length > 0,
-    hasRepository(destination, repository.name) && !destination.canMerge && !hasAllOf(destination, repository),
     destination.name !== assignment?.receiver?.name,
     !hasRepository(destination, repository.name),
   ]
