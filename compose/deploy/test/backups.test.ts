@@ -162,7 +162,7 @@ describe('backups', () => {
     }
     await bench.run(async (cluster, open) => {
       matchSnapshot(
-        backupTables(await plannedBackups(open(cluster), local as never, false))
+        backupTables(await plannedBackups(open(cluster), local as never))
           .join()
           .replace(/\d+ seconds?/g, 'N seconds'),
       )

@@ -111,7 +111,7 @@ describe('the host name of a container', function () {
     })
   })
 
-  describe('after an upgrade from release 0.8.0', () => {
+  describe('with a plan that release 0.8.0 has stored', () => {
     /** That release ignores generated host names, so its plans and their hashes are those of containers without such a name. */
     async function deployAsOlderRelease(file: ProjectFile, unit: string): Promise<void> {
       bench.pluginVersion = '0.8.0'

@@ -54,8 +54,6 @@ describe('the commands for a unit with a mirror', function () {
       await bench.apply({ front: {} })
       refusals.push(await bench.expect('protect --accept-data shop', 1))
       await bench.apply(site())
-      bench.setRelease('host1', 4)
-      refusals.push(await bench.expect('protect --accept-data shop', 1))
       bench.cutPower('host1')
       refusals.push(await bench.expect('protect --accept-data shop', 1))
       matchSnapshot(refusals)
@@ -63,11 +61,9 @@ describe('the commands for a unit with a mirror', function () {
   })
 
   describe('failover', () => {
-    it('plans a handover through the mirror, unless a host is old', async () => {
+    it('plans a handover through the mirror', async () => {
       await bench.protect()
       matchSnapshot(await failoverPlan())
-      bench.setRelease('host2', 4)
-      assertMentions(await failoverPlan(), 'make a last backup', 'from that backup', 'under another name')
     })
 
     it('gives the age of the mirror, although there is no backup', async () => {
@@ -111,14 +107,6 @@ describe('the commands for a unit with a mirror', function () {
       await bench.apply(site())
       bench.cutPower('host1')
       assertMentions(await failoverPlan(), 'Use the mirror from', 'repeat any migration')
-    })
-
-    it('does not ask an old standby for a mirror', async () => {
-      await bench.protect()
-      await untilMirrored()
-      bench.cutPower('host1')
-      bench.setRelease('host2', 4)
-      assertMentions(await failoverPlan(), 'Use the backup from')
     })
   })
 

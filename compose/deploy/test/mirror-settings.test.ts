@@ -1,4 +1,4 @@
-/** The settings of `x-rollcall` that depend on the mirror, also with hosts of release 0.8.0. */
+/** The settings of `x-rollcall` that depend on the mirror. */
 import assert from 'node:assert/strict'
 import { dataUnit } from 'registry/ownership'
 import { assertMentions } from '../../../test/mentions.ts'
@@ -7,7 +7,6 @@ import { plannedBackups } from '../src/cli/commands/backups/backup-table.ts'
 import { previewProject } from '../src/cli/commands/plan.ts'
 import type { FailoverPlan } from '../src/model/failover/failover-plan.ts'
 import { settingsOf } from '../src/model/failover/project-settings.ts'
-import type { ProjectRecord } from '../src/model/project-record.ts'
 import { modelWith } from '../src/proxy/variables.ts'
 import { resolvedProject } from './project-file.ts'
 import { site, UnitBench } from './unit-bench.ts'
@@ -24,8 +23,6 @@ describe('the settings of a project with a mirror', function () {
   })
   afterEach(() => bench.close())
 
-  const record = async (): Promise<ProjectRecord> =>
-    JSON.parse((await bench.agent.client.kv.text('rollcall/deploy/projects/shop'))!)
   const planOn = async (host: string, service = dataUnit): Promise<FailoverPlan> =>
     (await bench.contextOf(host).failoverFiles.plan(`shop.${service}`))!
   /** The interval in the plan of the service's host. */
@@ -39,9 +36,9 @@ describe('the settings of a project with a mirror', function () {
     let interval: string | null | undefined
     await bench.run(async (cluster, open) => {
       const resources = open(cluster)
-      const { hasMirrorDefault, errors } = await previewProject(resources, local)
+      const { errors } = await previewProject(resources, local)
       assert.deepEqual(errors, [])
-      interval = (await plannedBackups(resources, local, hasMirrorDefault))[service]?.interval
+      interval = (await plannedBackups(resources, local))[service]?.interval
       return 0
     })
     return interval
@@ -91,36 +88,10 @@ describe('the settings of a project with a mirror', function () {
       assert.doesNotMatch(await bench.apply(site({ web: { image: 'app:2' } })), notice)
     })
 
-    it('leaves a record with which a plugin of 0.8.0 keeps the standby', async () => {
-      await bench.apply(site())
-      assert.equal((await record()).services.db?.defaultBackup, '2m')
-    })
-
     it('yields to the key', async () => {
       bench.settings = { failover: true, backup: '15m' }
       assert.doesNotMatch(await bench.apply(site()), notice)
       bench.settings = { failover: true, backup: '2m' }
-      await bench.apply(site())
-      assert.equal(minutesOf('db'), 2)
-    })
-
-    it('is 2m until the first "up" after the upgrade of the last host', async () => {
-      bench.setRelease('host3', 4)
-      assert.equal(await previewedInterval('db'), '2m')
-      assert.doesNotMatch(await bench.apply(site()), notice)
-      assert.equal(minutesOf('db'), 2)
-      bench.setRelease('host3', 5)
-      assert.equal(await previewedInterval('db'), '15m')
-      assert.match(await bench.apply(site()), notice)
-      assert.equal(minutesOf('db'), 15)
-    })
-
-    it('stays 2m while an old host is down', async () => {
-      await bench.apply(site({ cache: { volumes: ['cache:/cache'] } }))
-      bench.setRelease('host3', 4)
-      await bench.apply(site())
-      assert.equal(minutesOf('db'), 2)
-      bench.cutPower('host3')
       await bench.apply(site())
       assert.equal(minutesOf('db'), 2)
     })
@@ -156,19 +127,6 @@ describe('the settings of a project with a mirror', function () {
       assert.equal((await planOn('host2')).data?.lossMax, minute)
       bench.settings = { failover: true, 'max-data-loss': '6m', backup: '1d' }
       assert.deepEqual(warnings(await bench.apply(site())), [])
-    })
-
-    it('depends on the backups while a host is old', async () => {
-      bench.settings = { failover: true, 'max-data-loss': '1m' }
-      bench.setRelease('host3', 4)
-      assertMentions(await bench.apply(site(), 1), 'host3 is too old', 'host upgrade', 'max-data-loss: 8m')
-    })
-
-    it('keeps an old host that appears later from standing by', async () => {
-      await bench.apply(site())
-      bench.setRelease('host2', 4)
-      await bench.expect('protect')
-      assert.equal((await bench.ownership(dataUnit)).standby, 'host3')
     })
 
     it('does not replace the backups', async () => {

@@ -46,7 +46,6 @@ describe('x-rollcall', function () {
 
   it('names every obstacle at once, before any change', async () => {
     bench.settings = { failover: true, takeover_after: '1m', 'takeover-after': '5s', backup: '1h' }
-    bench.setRelease('host3', 4)
     const file = site({
       db: { host: 'host1', backup: 'off' },
       worker: { keys: { privileged: true } },
@@ -118,14 +117,14 @@ describe('x-rollcall', function () {
     assert.deepEqual([bench.find('db')?.host, bench.stored], ['host1', 'kept kept'])
   })
 
-  it('forms no unit on a host of an older release', async () => {
-    const age = (host: string) =>
-      Object.assign(bench.containerOn(host as never, 'network')!.Labels, { 'rollcall.recovery': '1' })
-    age('host2')
+  it('forms no unit on a host without the private network', async () => {
+    const removeNetwork = (host: string) =>
+      delete bench.containerOn(host as never, 'network')!.Labels['rollcall.recovery']
+    removeNetwork('host2')
     await bench.apply(site())
     assert.deepEqual([...bench.processes.keys()].sort(), ['host1', 'host3'])
-    age('host3')
-    assertMentions(await bench.apply(site(), 1), 'host3 lacks the private network or this release')
+    removeNetwork('host3')
+    assertMentions(await bench.apply(site(), 1), 'host3 lacks the private network')
   })
 
   it('warns with fewer than three voters, and arms the standby when the third has joined', async () => {

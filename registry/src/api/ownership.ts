@@ -78,7 +78,7 @@ export const outdatesMirror = (backupAt: Millis, mirrorAt: Millis): boolean => b
 
 /** What the owner has measured. The owner rounds the values, so that steady rounds change nothing in the key. */
 export interface MirrorState {
-  /** Release 0.8.0 keeps unknown fields, so the state counts only for this epoch and this standby. */
+  /** A takeover or a change of the standby leaves this state in the key, so the state counts only for this epoch and this standby. */
   epoch: number
   standby: string
   /** The greatest age that the mirror has reached lately; 0 while the standby has no round. */
@@ -133,7 +133,7 @@ export interface Takeover {
   backupAt: Millis
   /** How long the former owner may have written after that time. */
   loss: Millis
-  /** How long the new owner took to restore the data and to start the containers. Release 0.7.0 does not measure this time. */
+  /** How long the new owner took to restore the data and to start the containers. Undefined if the time was not recorded. */
   startDuration?: Millis | undefined
   /** Only the former owner sets this field. It removes the field when the user has deleted the old data. */
   lostWrites?: LostWrites | undefined
@@ -154,7 +154,7 @@ export const stoppedReason = 'The service is stopped'
 export const fewHostsReason = 'A takeover needs three running hosts that are voting servers'
 /** The reason of a standby that waits for its first round. */
 export const noDataReason = (standby: string): string => `${standby} has not received the data yet`
-/** The reason of a standby without a mirror that waits for its first backup. Release 0.8.0 stores the same words. */
+/** The reason of a standby without a mirror that waits for its first backup. */
 export const noBackupReason = (standby: string): string => `${standby} has not received a backup yet`
 
 /** Whether the standby waits for its first round or its first backup. */

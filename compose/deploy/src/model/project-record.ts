@@ -49,7 +49,7 @@ export interface ServiceRecord {
 interface ServiceFailover extends FailoverSettings {
   /** Whether its definition puts the service in the unit with the data. */
   isMember: boolean
-  /** Replaces the service's `defaultBackup`. A plugin of release 0.8.0 would take the standby away if it saw this longer interval. */
+  /** Replaces the service's `defaultBackup`, unless a rollback has brought back a failover label. */
   defaultBackup?: string | undefined
 }
 

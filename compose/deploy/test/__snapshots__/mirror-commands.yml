@@ -4,9 +4,8 @@ the commands for a unit with a mirror protect --accept-data says why it cannot r
   - - protect --accept-data requires the name of one project. See "docker rollcall --help"
     - 'there is no project "shop". Recorded projects: none. In a new cluster, deploy the project first.'
     - 'project shop has no mirror, so there is no data to accept. Only the services with data that "x-rollcall: {failover: true}" covers have a mirror.'
-    - host1 is too old for a mirror, so there is no data to accept. To get a mirror, run "docker rollcall host upgrade".
     - cannot accept the data of the unit of db, migrate, web and worker, because host1 is unreachable. Run the command again when host1 is back.
-the commands for a unit with a mirror failover plans a handover through the mirror, unless a host is old:
+the commands for a unit with a mirror failover plans a handover through the mirror:
   - |-
     Failing db, migrate, web and worker of project shop over to host2:
       - Update the mirror on host2. Then stop db, migrate, web and worker, and send the last changes.

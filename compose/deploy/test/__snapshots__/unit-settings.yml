@@ -42,9 +42,6 @@ x-rollcall names every obstacle at once, before any change:
         worker:
           labels:
             rollcall.failover: "false"
-    the unit of db, migrate, web and worker cannot fail over, because host3 is too old for a mirror, and a backup every 1h can lose more than 15m. Run "docker rollcall host upgrade", back up more often, or set:
-      x-rollcall:
-        max-data-loss: 2h
     front cannot fail over, because it mounts /var/run/docker.sock of its host. To deploy front without failover, add:
       services:
         front:

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { matchSnapshot } from '../../../../test/snapshot.ts'
 import { until } from '../../../../test/until.ts'
 import { checkCommands, fenceCommands, kernelFences } from '../../src/recovery/failover/fence.ts'
-import { NftHost, releasedFence } from './nft-host.ts'
+import { NftHost } from './nft-host.ts'
 
 const hour = 3_600_000
 const db = { mac: '02:00:00:00:00:02', ipv4: '0a090002', id: '2' }
@@ -128,29 +128,6 @@ describe('the fence', () => {
     set(0)
     passing('web', 'marker', framesOf(db, everyone))
     assert.deepEqual(passing('web', 'marker', framesOf(web, everyone)), all)
-  })
-
-  it('takes over an open and a closed fence of release 0.7.0', () => {
-    host.nft('bookworm', ...releasedFence(true))
-    set(hour)
-    assert.deepEqual(sent(), all)
-    host.nft('bookworm', 'flush ruleset', ...releasedFence(false))
-    set(0)
-    assert.deepEqual(sent(), [])
-    set(hour)
-    assert.deepEqual(sent(), all)
-  })
-
-  it('can be opened, closed and removed by release 0.7.0', () => {
-    set(0)
-    sent()
-    host.nft('bookworm', ...releasedFence(true))
-    assert.deepEqual([...received(), sent()], [all, all, all])
-    set(Infinity)
-    host.nft('bookworm', ...releasedFence(false))
-    assert.deepEqual(sent(), all.slice(1))
-    host.nft('bookworm', releasedFence(false)[0]!.replace('add', 'delete'))
-    assert.equal(host.nft('bookworm', 'list tables'), '')
   })
 
   it('does not keep a saved ruleset from loading after the container is gone', () => {

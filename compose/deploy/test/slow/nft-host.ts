@@ -59,21 +59,3 @@ export class NftHost {
     return stdout
   }
 }
-
-/** What release 0.7.0 runs to open the fence of shop.db at 10.9.0.2 for an hour, or to close that fence. */
-export function releasedFence(isOpen: boolean): string[] {
-  const table = 'bridge rollcall_fence_e39f88e649d5'
-  const deadline = Math.ceil(Date.now() / 1000) + 3600
-  return [
-    `add table ${table}`,
-    `add set ${table} open { type ipv4_addr; flags timeout; }`,
-    `flush set ${table} open`,
-    ...(isOpen ? [`add element ${table} open { 10.9.0.2 timeout 3600000ms }`] : []),
-    ...Object.entries({ prerouting: 'saddr', output: 'daddr', forward: 'daddr' }).flatMap(([hook, field]) => [
-      `add chain ${table} ${hook} { type filter hook ${hook} priority -300; }`,
-      `flush chain ${table} ${hook}`,
-      `add rule ${table} ${hook} ip ${field} { 10.9.0.2 } ip ${field} != @open drop`,
-      ...(isOpen ? [`add rule ${table} ${hook} ip ${field} { 10.9.0.2 } meta time >= ${deadline} drop`] : []),
-    ]),
-  ]
-}

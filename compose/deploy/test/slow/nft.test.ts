@@ -8,7 +8,7 @@ import { trialFilterPlan } from '../../../../registrator/src/network/paths/trial
 import { parseSubnet } from '../../../../registrator/src/subnet.ts'
 import { explainSkip } from '../../../../test/packages/debian-packages.ts'
 import { checkCommands, fenceCommands } from '../../src/recovery/failover/fence.ts'
-import { isRoot, NftHost, releasedFence } from './nft-host.ts'
+import { isRoot, NftHost } from './nft-host.ts'
 
 const mac = '02:00:00:00:00:02'
 const network = {
@@ -88,12 +88,6 @@ describe('our nftables rules', () => {
       const saved = host.nft(release, 'list ruleset')
       assert.match(saved, /dport 23 drop/)
       host.nft(release, 'flush ruleset', saved)
-    })
-
-    it(`replace the sets of a fence that release 0.7.0 has made with the nft of ${release}`, () => {
-      host.nft(release, ...releasedFence(true))
-      host.nft('image', ...fence(3_600_000))
-      assert.doesNotMatch(host.nft('bookworm', 'list ruleset'), /set open/)
     })
 
     it(`share the filter of path trials with release 0.7.0 and the nft of ${release}`, () => {

@@ -39,10 +39,6 @@ async function acceptOnOwner({ registry, hosts }: Resources, { state, recovery }
     throw new Refusal(
       `cannot accept the data of ${title}, because ${ownership.owner} is unreachable. Run the command again when ${ownership.owner} is back.`,
     )
-  if (!(await recovery.knowingMirrors()).includes(owner))
-    throw new Refusal(
-      `${owner.name} is too old for a mirror, so there is no data to accept. To get a mirror, run "docker rollcall host upgrade".`,
-    )
   await recovery.call(owner, 'acceptData', project)
   const effect = standby ? ` That data replaces the mirror on ${standby}.` : ''
   print(`Accepted the present data of ${title} on ${owner.name}.${effect}`)

@@ -11,7 +11,6 @@ import { ignoredSettingWarnings } from '../../model/settings/ignored-settings.ts
 import type { UpdatePolicy } from '../../model/update-policy.ts'
 import { updatePolicies } from '../../model/update-policy.ts'
 import { backupObstacles } from '../../operations/backups/backup-obstacles.ts'
-import { usesMirrorDefault } from '../../operations/backups/mirror-default.ts'
 import {
   failoverWarnings,
   obstaclesIn,
@@ -74,7 +73,7 @@ export async function plan(cluster: Cluster, args: string[], resources = resourc
   }
   const { revision, ...changes } = await previewChanges(resources, { ...local, state, placed, configHashes })
   const warnings = [...placement.warnings, ...changes.warnings]
-  const backups = await plannedBackups(resources, local, placement.hasMirrorDefault)
+  const backups = await plannedBackups(resources, local)
   const data = plannedData(placement.modes)
   const changesModes = data.some(({ mode, currentMode }) => mode !== currentMode)
   if (format === 'json') {
@@ -122,7 +121,6 @@ interface PlacementPreview {
   policies: Record<string, UpdatePolicy>
   state: ProjectState
   standbys: UnitChoice[]
-  hasMirrorDefault: boolean
   modes: ModeChange[]
   warnings: string[]
   errors: string[]
@@ -169,7 +167,6 @@ export async function previewProject(resources: Resources, local: LocalProject):
     policies,
     state,
     standbys,
-    hasMirrorDefault: await usesMirrorDefault(recovery, state.record, local.project),
     modes,
     warnings: [
       ...ignoredSettingWarnings(local),

@@ -118,9 +118,9 @@ export async function planTakeover(
     throw new Refusal(`${service} is stopped. Start the service, or use "docker rollcall move".`)
   const data = !hasData
     ? undefined
-    : await (owner
-        ? describeHandover(deployment, unit, before, [owner, standby])
-        : describeLoss(resources, deployment, unit, before, standby))
+    : owner
+      ? describeHandover(unit, before)
+      : await describeLoss(resources, deployment, unit, before, standby)
   const keepsMirror = owner && data?.source === 'mirror'
   const lines = [
     ...(data ? [data.step] : []),
@@ -251,15 +251,9 @@ async function containersOn({ engine }: Host, { project, members }: Unit): Promi
   return (await engine.containers.list({ label })).filter((each) => members.includes(serviceOf(each)))
 }
 
-async function describeHandover(
-  { recovery }: LockedProject,
-  { service, members }: Unit,
-  ownership: Ownership,
-  hosts: readonly Host[],
-): Promise<DataStep> {
-  const knowing = await recovery.knowingMirrors()
+function describeHandover({ service, members }: Unit, ownership: Ownership): DataStep {
   const backlog = currentBacklog(ownership)
-  if (service === dataUnit && hosts.every((host) => knowing.includes(host)))
+  if (service === dataUnit)
     return {
       source: 'mirror',
       step: `Update the mirror on ${ownership.standby}${backlog ? ` (${backlogText(backlog)})` : ''}. Then stop ${listOf(members)}, and send the last changes.`,

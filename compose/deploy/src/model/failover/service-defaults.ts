@@ -13,12 +13,11 @@ interface Model extends Pick<ServiceRecord, 'defaultBackup' | 'defaultFailover'>
   directory: string
 }
 
-/** @param hasMirrorDefault whether the project's backups default to the interval that applies with a mirror */
-export function serviceDefaultsOf(model: Model, service: string, hasMirrorDefault: boolean): ServiceDefaults {
+export function serviceDefaultsOf(model: Model, service: string): ServiceDefaults {
   const { project, defaultBackup, defaultFailover } = model
   const failoverSettings = serviceSettingsOf(model, service)
   const defaults = { defaultBackup, defaultFailover, failoverSettings }
-  if (!hasMirrorDefault || failoverLabel in (project.services[service]?.labels ?? {})) return defaults
+  if (!leavesBackupsToFailover(project) || failoverLabel in (project.services[service]?.labels ?? {})) return defaults
   return failoverSettings
     ? { ...defaults, failoverSettings: { ...failoverSettings, defaultBackup: failoverBackups.withMirror } }
     : { ...defaults, defaultBackup: failoverBackups.withMirror }

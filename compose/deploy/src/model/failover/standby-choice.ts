@@ -6,10 +6,9 @@ import { obstacleOf } from '../placement/assignment.ts'
 import { drainObstacleOf } from '../placement/drained-hosts.ts'
 import { groupsOf } from '../placement/groups.ts'
 import type { PlacementInput } from '../placement/placement-shapes.ts'
-import { listOf } from '../placement/wording.ts'
 import { type FailoverPolicy, votersMin } from './failover-policy.ts'
 import { unitTitle } from './failover-records.ts'
-import { hasDataIn, hasSharedDataIn, inherentObstacles, type UnitObstacle } from './unit-obstacles.ts'
+import { hasDataIn, inherentObstacles, type UnitObstacle } from './unit-obstacles.ts'
 
 export interface StandbyQuestion {
   /** `previous` has the hosts on which the services run, or will run. */
@@ -21,12 +20,8 @@ export interface StandbyQuestion {
   policy: FailoverPolicy
   backup: BackupPolicy | undefined
   voters: number
-  /** The hosts that can run the recovery process for this unit, or that are down. */
+  /** The hosts that can run the recovery process, or that are down. */
   capable: readonly string[]
-  /** The hosts whose release has no mirrors, and on which the unit must be able to fail over from its backups. */
-  hostsWithoutMirrors?: readonly string[] | undefined
-  /** The hosts whose release would treat shared data as local data. */
-  hostsWithoutModes?: readonly string[] | undefined
 }
 
 export interface StandbyChoice {
@@ -63,14 +58,8 @@ export function chooseStandbys(question: StandbyQuestion): StandbyChoice {
     return refusal(
       `the cluster has ${voters} voting server${voters === 1 ? '' : 's'}, and a takeover needs ${votersMin}. Add hosts`,
     )
-  const outdated = members.some((name) => hasSharedDataIn(input, name)) ? (question.hostsWithoutModes ?? []) : []
-  const upgradeRefusal = (hosts: readonly string[]): StandbyChoice =>
-    refusal(
-      `it has shared data, and ${listOf(hosts)} ${hosts.length > 1 ? 'are' : 'is'} too old for that. Run "docker rollcall host upgrade"`,
-    )
-  if (outdated.includes(owner)) return upgradeRefusal(outdated)
   const obstacleOn = (host: string): string | undefined => {
-    if (!capable.includes(host)) return `${host} lacks the private network or this release of Rollcall`
+    if (!capable.includes(host)) return `${host} lacks the private network`
     const residents = containers.flatMap((each) => (each.host === host && !own.includes(each) ? each.service : []))
     const unmet = groups
       .flatMap(({ requirements }) => requirements)
@@ -79,9 +68,8 @@ export function chooseStandbys(question: StandbyQuestion): StandbyChoice {
   }
   if (!capable.includes(owner)) return refusal(`${obstacleOn(owner)}. Run scripts/join.sh --network there`)
   const others = input.hosts.map(({ name }) => name).filter((name) => name !== owner)
-  const hosts = others.filter((host) => obstacleOn(host) === undefined && !outdated.includes(host))
+  const hosts = others.filter((host) => obstacleOn(host) === undefined)
   if (hosts.length > 0 || awaitsHosts) return { ...choice, hosts }
-  if (outdated.length > 0) return upgradeRefusal(outdated)
   return refusal(
     `no second host suits it: ${union(others.map(obstacleOn)).join('; ')}. Add, undrain or allow another host`,
   )

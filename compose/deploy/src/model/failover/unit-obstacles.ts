@@ -127,7 +127,6 @@ function* causesInService(
   if (usesHardware(service)) yield ['it uses devices or the network of its host']
   const system = service.volumes?.find(({ source = '' }) => hostState.test(source))
   if (system !== undefined) yield [`it mounts ${system.source} of its host`]
-  // Release 0.7 accepts this key with the label.
   if (members && service.use_api_socket) yield ["use_api_socket gives it access to its host's Docker"]
   for (const container of foreignContainersOf(input, service)) yield [`it uses the container ${container}`]
   if (local !== undefined)
@@ -195,8 +194,8 @@ function* causesInData(question: StandbyQuestion, name: string, all: readonly Mo
 }
 
 function settingObstacles(question: StandbyQuestion, subject: string): UnitObstacle[] {
-  const { service, backup, hostsWithoutMirrors = [] } = question
-  const hasMirror = service === dataUnit && hostsWithoutMirrors.length === 0
+  const { service, backup } = question
+  const hasMirror = service === dataUnit
   const excess = excessiveLoss(question)
   if (backup === undefined)
     return [
@@ -211,20 +210,17 @@ function settingObstacles(question: StandbyQuestion, subject: string): UnitObsta
       },
     ]
   if (excess === undefined || hasMirror) return []
-  const isUpgradable = service === dataUnit
-  const oldHosts = `${listOf(hostsWithoutMirrors)} ${hostsWithoutMirrors.length > 1 ? 'are' : 'is'} too old for a mirror`
-  const advice = isUpgradable ? 'Run "docker rollcall host upgrade", back up more often' : 'Back up more often'
   return [
     {
       subject,
-      reason: isUpgradable ? `${oldHosts}, and ${excess.reason}` : excess.reason,
-      addition: [`${advice}, or set:`, `${settingsKey}:`, `  max-data-loss: ${excess.lossMin}`],
+      reason: excess.reason,
+      addition: ['Back up more often, or set:', `${settingsKey}:`, `  max-data-loss: ${excess.lossMin}`],
     },
   ]
 }
 
 /** Undefined if the backups alone can keep `max-data-loss`. */
-export function excessiveLoss({
+function excessiveLoss({
   policy: { lossMax = 0 },
   backup,
 }: {

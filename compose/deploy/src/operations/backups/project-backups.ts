@@ -39,7 +39,6 @@ import type { ProjectWithRevisions } from '../revisions/project-revisions.ts'
 import { type BackedUpData, backedUpData, serviceOf } from './backed-up-data.ts'
 import { assignBackups } from './backup-assignments.ts'
 import { hasRecoveryProcess, planHashOf } from './host-processes.ts'
-import { usesMirrorDefault } from './mirror-default.ts'
 import { UpdateMarks } from './update-marks.ts'
 
 const noStandbys: Standbys = { receivers: new Map(), spareHosts: [], awaitsHosts: false }
@@ -66,18 +65,15 @@ export class ProjectBackups {
 
   /** Call when a service is deployed from its Compose file. */
   async noteModel(service: string, model: ProjectModel): Promise<void> {
-    const { state, recovery } = this.#deployment
-    const hasMirrorDefault = await usesMirrorDefault(recovery, state.record, model.project)
+    const { state } = this.#deployment
     for (const [name, other] of Object.entries(state.record.services))
       if (!Object.hasOwn(model.project.services, name)) delete other.isLostWithBackups
     const record = state.record.services[service]
     if (record === undefined) return
     const wasRecorded = hasRecordedMirrorDefault(state.record)
-    Object.assign(record, serviceDefaultsOf(model, service, hasMirrorDefault))
-    this.#beginsMirrorDefault ||= hasMirrorDefault && !wasRecorded && hasRecordedMirrorDefault(state.record)
-    // A service that this command does not deploy would otherwise bring the longer interval back while a host is unreachable.
-    if (!hasMirrorDefault && leavesBackupsToFailover(model.project))
-      for (const { failoverSettings } of Object.values(state.record.services)) delete failoverSettings?.defaultBackup
+    Object.assign(record, serviceDefaultsOf(model, service))
+    this.#beginsMirrorDefault ||=
+      leavesBackupsToFailover(model.project) && !wasRecorded && hasRecordedMirrorDefault(state.record)
   }
 
   /** @param highestEpoch among the project's backups, of which the record may not know */

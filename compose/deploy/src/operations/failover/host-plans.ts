@@ -1,7 +1,6 @@
 /** Gives the hosts of a unit what they need to run the owner's present containers, and describes that in a plan for each. */
 import { randomBytes } from 'node:crypto'
 import { addressLabels } from 'registrator/address-claims'
-import { dataUnit } from 'registry/ownership'
 import { generationLabel, generationOf } from 'registry/replacements'
 import type { Host } from '../../engine/hosts.ts'
 import { type BackupJob, repositoryNameOf } from '../../model/backups/recovery-plan.ts'
@@ -161,10 +160,8 @@ export function jobsOf(
   return backedUpData(state, hosts.all).flatMap((data) => {
     const assignment = state.record.backups?.[repositoryNameOf(data)]
     if (assignment === undefined || !members.includes(data.service)) return []
-    const { epoch, isNew, revision } = assignment
+    const { epoch, secretEpoch, isNew, revision } = assignment
     const { interval, pauseMax } = data.policy
-    // A host of release 0.7.0 would ignore this field.
-    const secretEpoch = service === dataUnit ? assignment.secretEpoch : undefined
     return {
       project: state.name,
       service: data.service,

@@ -75,9 +75,9 @@ export class ProjectFailover {
     const { failoverSettings } = state.record.services[identity.service] ?? {}
     // A rollback can bring back labels or replicas.
     if (failoverSettings && !(failoverLabel in Labels) && (failoverSettings.isMember || !(replicaLabel in Labels))) {
-      if (!(await recovery.knowingUnits()).includes(host))
+      if (!(await recovery.capable()).includes(host))
         throw new Refusal(
-          `${identity.service} has failover, but ${host.name} lacks the private network or this release of Rollcall. Run scripts/join.sh --network there.`,
+          `${identity.service} has failover, but ${host.name} lacks the private network. Run scripts/join.sh --network there.`,
         )
       Labels[unitLabel] = 'true'
     }
@@ -226,7 +226,7 @@ export class ProjectFailover {
       this.#resources.inform?.(`${standby.name} stands by for ${unitTitle(members)}, which runs on ${hosts[0]?.name}`)
   }
 
-  /** Releases up to 0.8.0 compute the same hash without the host names, so an upgrade replaces only the plans of units with data. */
+  /** The record stores this hash. After any change to its parts, the next deployment replaces the plans of all units. */
   async #hashOf(unit: RunningUnit): Promise<string> {
     const { service, members = [service], originals, standby, obstacles, policy, dependencies, hasData } = unit
     const { state } = this.#deployment

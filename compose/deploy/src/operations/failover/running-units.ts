@@ -54,7 +54,7 @@ export async function runningUnits(
     inspected.toSorted((a, b) => (a.name < b.name ? -1 : 1)),
     ({ identity }) => inspected.filter((other) => conditions[identity.service]?.[other.identity.service]),
   )
-  const choices = await standbyChoices(resources, recovery, state, input, services, { targets })
+  const choices = await standbyChoices(resources, recovery, state, input, services, targets)
   const unitOf = (choice: UnitChoice, reason?: string): RunningUnit => {
     const { service, members = [service] } = choice
     const own = all.filter(({ identity }) => members.includes(identity.service))
@@ -92,10 +92,11 @@ export async function runningUnits(
         unitOf({ ...choice, service: name, members: [name] }, `${reason}. ${remedy.replace(/\.$/, '')}`),
       )
     }
-    const older = union(
+    const unmarked = union(
       own.flatMap(({ summary, identity }) => (choice.members && !isInUnit(summary.Labels) ? identity.service : [])),
     )
-    if (older.length > 0) return unitOf(choice, `${listOf(older)} must be recreated for ${settingsKey}. ${upAdvice}`)
+    if (unmarked.length > 0)
+      return unitOf(choice, `${listOf(unmarked)} must be recreated for ${settingsKey}. ${upAdvice}`)
     const isUnfinished = union(own.map(({ identity }) => `${identity.service} ${identity.number}`)).length < own.length
     return unitOf(choice, isUnfinished ? `its last update was interrupted. ${upAdvice}` : undefined)
   })

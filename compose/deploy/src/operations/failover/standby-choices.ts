@@ -1,7 +1,6 @@
 /** Divides a project into units, and asks which hosts could stand by for them. Changes nothing. */
 import { portText, publishLabel } from 'registrator/following-ports'
 import { dataUnit } from 'registry/ownership'
-import type { Host } from '../../engine/hosts.ts'
 import { backupPolicyOf, intervalText } from '../../model/backups/backup-policy.ts'
 import type { ClusterLoad } from '../../model/balance/cluster-load.ts'
 import { sortedBy, standbyOrder } from '../../model/balance/host-order.ts'
@@ -11,7 +10,7 @@ import { mirrorIntervalMax, settingsKey } from '../../model/failover/project-set
 import { defaultBackupOf, type ServiceDefaults, serviceDefaultsOf } from '../../model/failover/service-defaults.ts'
 import { chooseStandbys, type StandbyChoice, type StandbyQuestion } from '../../model/failover/standby-choice.ts'
 import { dataMembersOf, serviceSettingsOf } from '../../model/failover/unit-members.ts'
-import { excessiveLoss, hasDataIn, hasSharedDataIn, obstacleText } from '../../model/failover/unit-obstacles.ts'
+import { hasDataIn, hasSharedDataIn, obstacleText } from '../../model/failover/unit-obstacles.ts'
 import { union } from '../../model/lists.ts'
 import { followingPortsOf } from '../../model/placement/following-ports.ts'
 import { type HostBinding, hostBindingOf } from '../../model/placement/host-binding.ts'
@@ -23,7 +22,6 @@ import { readClusterLoad } from '../../resources/cluster-load.ts'
 import type { Resources } from '../../resources/resources.ts'
 import { inRegistry } from '../../store/records.ts'
 import { serviceOf } from '../backups/backed-up-data.ts'
-import { usesMirrorDefault } from '../backups/mirror-default.ts'
 import type { ProjectModel, ProjectPlanner } from '../projects/project-planner.ts'
 import { containersOf, type ProjectState } from '../projects/project-state.ts'
 
@@ -39,43 +37,27 @@ export interface UnitChoice extends StandbyChoice, Unit {
   binding: HostBinding
 }
 
-interface ChoiceOptions {
-  /**
-   * Each is an obstacle to settings that need a mirror. Any other host without mirrors, such as a host that has joined since the settings
-   * were accepted, is only left out.
-   */
-  hostsWithoutMirrors?: readonly string[]
-  /** The hosts that replace the present standbys if they are suitable, by the name of the unit. */
-  targets?: ReadonlyMap<string, string>
-}
-
-/** For each unit of these services. Leaves out the services that ROLLCALL_FAILOVER skips. */
+/**
+ * For each unit of these services. Leaves out the services that ROLLCALL_FAILOVER skips.
+ * @param targets the hosts that replace the present standbys if they are suitable, by the name of the unit
+ */
 export async function standbyChoices(
   resources: Resources,
   recovery: RecoveryHosts,
   { record }: ProjectState,
   input: PlacementInput,
   services: ReadonlyMap<string, ServiceDefaults>,
-  { hostsWithoutMirrors = [], targets }: ChoiceOptions = {},
+  targets?: ReadonlyMap<string, string>,
 ): Promise<UnitChoice[]> {
   const { hosts, registry } = resources
   const { value: voters } = await inRegistry(() => registry.status.peers())
-  const knowingModes = await recovery.knowingMirrors()
-  const hostsWithoutModes = (await recovery.capable()).flatMap((host) => (knowingModes.includes(host) ? [] : host.name))
+  const able = await recovery.capable()
+  const capable = hosts.all.filter((host) => able.includes(host) || hosts.failureOf(host)).map(({ name }) => name)
   const choices: UnitChoice[] = []
   let load: Promise<ClusterLoad> | undefined
   for (const unit of unitsOf(input, services)) {
     const { service, members, policy } = unit
-    const able = await ableHosts(recovery, unit)
-    const capable = hosts.all.filter((host) => able.includes(host) || hosts.failureOf(host)).map(({ name }) => name)
-    const choice = chooseStandbys({
-      ...unit,
-      input,
-      voters: voters.length,
-      capable,
-      hostsWithoutMirrors,
-      hostsWithoutModes,
-    })
+    const choice = chooseStandbys({ ...unit, input, voters: voters.length, capable })
     if (choice.isInherent && !policy.isExplicit) continue
     const former = [
       targets?.get(service),
@@ -111,11 +93,6 @@ export async function standbyChoices(
     })
   }
   return choices
-}
-
-function ableHosts(recovery: RecoveryHosts, unit: Unit): Promise<Host[]> {
-  if (unit.service === dataUnit && excessiveLoss(unit)) return recovery.knowingMirrors()
-  return unit.members ? recovery.knowingUnits() : recovery.capable()
 }
 
 function unitsOf(input: PlacementInput, services: ReadonlyMap<string, ServiceDefaults>): Unit[] {
@@ -161,9 +138,8 @@ export async function plannedStandbys(
   placed: Record<string, ServicePlacement>,
 ): Promise<UnitChoice[]> {
   const services = new Map<string, ServiceDefaults>()
-  const hasMirrorDefault = await usesMirrorDefault(recovery, state.record, model.project)
   for (const [name, { labels }] of Object.entries(model.project.services)) {
-    const defaults = serviceDefaultsOf(model, name, hasMirrorDefault)
+    const defaults = serviceDefaultsOf(model, name)
     const isPresent = selected.includes(name) || containersOf(state, name).length > 0
     if (
       defaults.failoverSettings
@@ -176,8 +152,7 @@ export async function plannedStandbys(
   const input = await planner.inputOf(model)
   for (const [name, { replicas }] of Object.entries(placed))
     if (selected.includes(name)) input.previous[name] = replicas
-  const hostsWithoutMirrors = (await recovery.lackingMirrors()).map(({ name }) => name)
-  const choices = await standbyChoices(resources, recovery, state, input, services, { hostsWithoutMirrors })
+  const choices = await standbyChoices(resources, recovery, state, input, services)
   return choices.filter(({ service, members = [service] }) => members.some((name) => selected.includes(name)))
 }
 

@@ -26,7 +26,7 @@ export async function usableMirror(
   { name, record }: RecordedProject,
   standby: Host,
 ): Promise<MirrorMoment | undefined> {
-  if (!(await recovery.knowingMirrors()).includes(standby)) return undefined
+  if (!(await recovery.capable()).includes(standby)) return undefined
   const moment = await recovery.call(standby, 'mirrorMoment', name)
   const isCurrent = unitBackupsIn(record).every(({ service, epoch }) => moment?.backupEpochs[service] === epoch)
   return moment && isCurrent ? moment : undefined

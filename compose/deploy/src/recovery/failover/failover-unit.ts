@@ -198,12 +198,12 @@ export class FailoverUnit {
     const { peers, secret } = this.plan
     const { host, clock } = this.#context
     const message = verified(secret, datagram)
-    const peer = peers.find(({ name }) => name === (message?.host ?? name))
+    const peer = peers.find(({ name }) => name === message?.host)
     if (!peer || !message) return false
     const now = clock()
     if ('reply' in message) {
       if (message.sender === this.#sender) this.machine.receive(message.reply, message.epoch, now, peer.name)
-      if (peer === this.#peer && message.state) this.peerState = message.state
+      if (peer === this.#peer) this.peerState = message.state
       this.tick()
       return true
     }

@@ -66,7 +66,6 @@ export function fenceCommands(...[unit, addresses, duration, from, macs]: Parame
     `flush chain ${table} ${name}`,
     ...rules.map((rule) => `add rule ${table} ${name} ${rule}`),
   ]
-  // Release 0.7.0 has the same three hooks, so each release replaces all active rules of the other.
   const hooked = (hook: string, rules: readonly string[]): string[] =>
     chain(hook, rules, `{ type filter hook ${hook} priority -300; }`)
   const senders = [`arp saddr ip { ${addresses} }`, ...macs.map((mac) => `ether saddr ${mac}`), `iifname @${ports}`]
@@ -94,9 +93,6 @@ export function fenceCommands(...[unit, addresses, duration, from, macs]: Parame
     ]),
     ...hooked('output', receivers.map(guard)),
     ...hooked('forward', receivers.map(guard)),
-    // Release 0.7.0 may have left this set.
-    `add set ${table} open { typeof ip saddr; flags timeout; }`,
-    `delete set ${table} open`,
   ]
 }
 

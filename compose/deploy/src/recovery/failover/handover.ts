@@ -133,9 +133,8 @@ export class Handover {
     const { peerState, machine } = unit
     let readyAt = this.#clock()
     return this.#until(() => {
-      const { acceptsRounds, unpackedCounter } = unit.peerState
-      // A standby of release 0.8.0 may need a long time to unpack the backup.
-      const isMissing = acceptsRounds !== undefined && unpackedCounter <= outdatedCounter
+      const { unpackedCounter } = unit.peerState
+      const isMissing = unpackedCounter <= outdatedCounter
       const shortage = isMissing
         ? `${this.#standby} can use neither rounds nor backups. Run "docker rollcall status"`
         : ''

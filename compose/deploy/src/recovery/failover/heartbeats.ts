@@ -7,9 +7,9 @@ const heartbeatPort = 8001
 
 /** What the owner needs to know of its standby for a handover. */
 export interface PeerState {
-  /** The counter of the newest backup on the standby, or 0. Release 0.8.0 counts only unpacked backups. */
+  /** The counter of the newest backup on the standby, or 0. */
   unpackedCounter: number
-  /** Release 0.8.0 has no mirror, and does not send this field. */
+  /** Undefined for a unit without data, like the next two fields. */
   acceptsRounds?: boolean
   /** Whether a takeover could start from a round of the present plan and epoch. */
   hasMirror?: boolean
@@ -34,13 +34,10 @@ export interface CheckResult {
   obstacle: string
 }
 
-/**
- * `sender` tells the processes of one host apart, so that no process takes a reply to its predecessor's clock for its own.
- * Release 0.7.0 has only one peer, and sends neither `host` nor `state`.
- */
-type Message = { sender: string; host?: string } & (
+/** `sender` tells the processes of one host apart, so that no process takes a reply to its predecessor's clock for its own. */
+type Message = { sender: string; host: string } & (
   | { heartbeat: Heartbeat; check?: CheckRequest | undefined }
-  | { reply: Reply; epoch: number; state?: PeerState }
+  | { reply: Reply; epoch: number; state: PeerState }
 )
 
 export interface HeartbeatLink {

@@ -22,7 +22,6 @@ interface PlannedBackup {
 export async function plannedBackups(
   resources: Resources,
   local: LocalProject,
-  hasMirrorDefault: boolean,
 ): Promise<Record<string, PlannedBackup>> {
   const { project, directory } = local
   const reports = (await reportedBackups(resources)).filter((each) => each.project === project.name)
@@ -36,7 +35,7 @@ export async function plannedBackups(
     !project.services[name]?.volumes?.some(({ type, source }) => type === 'volume' && !source)
   const withData = servicesWithData(local).filter((name) => !hasOnlySharedData(name))
   const entries = local.services.flatMap((name): [string, PlannedBackup][] => {
-    const defaultBackup = defaultBackupOf(serviceDefaultsOf(local, name, hasMirrorDefault))
+    const defaultBackup = defaultBackupOf(serviceDefaultsOf(local, name))
     const policy = hasOnlySharedData(name) ? undefined : backupPolicyOf(project.services[name]?.labels, defaultBackup)
     const covering = withData.filter(
       (other) => keysOf(name).length > 0 && keysOf(name).every((key) => keysOf(other).includes(key)),
