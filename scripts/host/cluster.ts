@@ -14,6 +14,7 @@ import type {
   AnswerTo,
   ArgumentsOf,
   ClusterMember,
+  ClusterReleases,
   HealthGoal,
   LockExemption,
   LockPurpose,
@@ -301,11 +302,39 @@ async function readHealth(): Promise<Api.AutopilotHealthShape | undefined> {
   return Array.isArray(body?.Servers) ? body : undefined
 }
 
-/** Whether another host's agent knows a leader. The request has no token, and fails if that host keeps its HTTP API private. */
-async function knowsLeader({ Addr }: Api.MemberShape): Promise<boolean> {
-  const url = `http://${Addr.includes(':') ? `[${Addr}]` : Addr}:8500/v1/status/leader`
-  const leader = fetch(url, { signal: AbortSignal.timeout(1000) }).then((response) => response.json())
-  return leader.then((address) => typeof address === 'string' && address !== '').catch(() => false)
+/** Reads from another host's agent. The request has no token, and fails if that host keeps its HTTP API private. */
+async function readFrom<T>(address: string, path: string): Promise<{ status: number; body?: T }> {
+  try {
+    const url = `http://${address.includes(':') ? `[${address}]` : address}:8500${path}`
+    const response = await fetch(url, { signal: AbortSignal.timeout(1000) })
+    const raw = await response.text()
+    return { status: response.status, body: attempt(() => JSON.parse(raw)) }
+  } catch (cause) {
+    throw new NoAnswer(path, { cause })
+  }
+}
+
+const isAddress = (leader: unknown): boolean => typeof leader === 'string' && leader !== ''
+
+const knowsLeader = async ({ Addr }: Api.MemberShape): Promise<boolean> =>
+  isAddress((await optional(readFrom(Addr, '/v1/status/leader')))?.body)
+
+/** For the upgrade's check. @param address of another host */
+async function readReleases(address: string | undefined): Promise<ClusterReleases> {
+  const get = <T>(path: string) => (address ? readFrom<T>(address, path) : send<T>('GET', path))
+  if (!isAddress((await get('/v1/status/leader')).body)) throw new NoAnswer()
+  const { status, body } = await get<Api.LevelsShape>('/v1/rollcall/levels')
+  // Release 0.1.0 lacks the endpoint, and keeps its cluster at the first level.
+  if (status === 404) return { level: 1, agents: [] }
+  if (status !== 200 || body === undefined) throw new NoAnswer()
+  return {
+    level: body.Level,
+    agents: body.Agents.map(({ Name, Status, Build }) => ({
+      name: Name,
+      status: Status as MemberStatus,
+      version: Build,
+    })),
+  }
 }
 
 /** Whether the cluster has started without this host. The tags do not tell if the first host has left, or the cluster has shrunk. */
@@ -417,10 +446,7 @@ const answers: { [Q in Question]: (args: ArgumentsOf<Q>) => Promise<AnswerTo<Q>>
     const raft = await optional(read<Api.RaftConfigurationShape>('/v1/operator/raft/configuration?stale'))
     return allMembers(await readMembers(), await read('/v1/status/peers'), raft?.Servers ?? [])
   },
-  async 'outdated-for-witness'() {
-    const { Agents } = await read<Api.LevelsShape>('/v1/rollcall/levels')
-    return Agents.flatMap(({ Name, Server, KnowsWitnesses }) => (Server && !KnowsWitnesses ? Name : []))
-  },
+  releases: ({ address }) => poll(3, () => readReleases(address), Boolean),
   async may({ method, path, isStrict }) {
     const { status, body } = await send<AclReasonShape>('GET', `/v1/rollcall/acl/why?request=${method}%20${path}`)
     return body?.Allowed !== false && !(isStrict && status === 403)

@@ -56,7 +56,6 @@ df -Pk "$(nearest "$folder")" "$(nearest "${output:-/var/lib/docker}")" 2>/dev/n
 for each in "${folders[@]}"; do
   [[ -f $each/scripts/leave.sh ]] || continue
   fact installation echo "$each"
-  fact leave-options grep -oe '--[a-z-]*' "$each/scripts/leave.sh"
   fact installed-settings base64 "$each/compose/.env"
   break
 done

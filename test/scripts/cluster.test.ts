@@ -25,6 +25,7 @@ import type {
   Verdict,
 } from '../../scripts/installer/lib/questions.ts'
 import { TurnLock } from '../../scripts/installer/lib/turn-lock.ts'
+import { upgradeObstacle } from '../../scripts/installer/lib/upgrade-check.ts'
 import { root } from '../architecture/source.ts'
 import { byEffort } from '../effort.ts'
 import { assertMentions } from '../mentions.ts'
@@ -269,6 +270,7 @@ for (const commit of byEffort([undefined], [undefined, ...releases.map((each) =>
       assert.deepEqual(await turnOfFirst(), { state: 'needs-no-lock', reason: 'no-cluster' })
       assert.deepEqual(await at('await-healthy', { host: first.name, goal: 'answers', seconds: 0 }), ok)
       assert.equal((await at('await-votes', { hosts: [first.name], seconds: 0 }))?.ok, false)
+      assert.equal(await at('releases', {}), undefined)
       assert.deepEqual(await at('members', {}), [
         { name: first.name, status: 'alive', address: first.address, isVoter: false },
       ])
@@ -290,6 +292,14 @@ for (const commit of byEffort([undefined], [undefined, ...releases.map((each) =>
       assert.equal(await at('has-leader', {}), true)
       assert.equal(await at('await-confirmed', {}), true)
       assert.equal(await at('may', { method: 'PUT', path: '/v1/agent/leave', isStrict: true }), true)
+    })
+
+    it('read the releases of the members, also from another host', async () => {
+      const releases = await at('releases', {})
+      assert.equal(releases?.level, 9)
+      assert.deepEqual(releases.agents.map(({ name }) => name).sort(), [first.name, second.name, third.name])
+      assert.equal(upgradeObstacle(releases, 'new-host'), undefined)
+      assert.deepEqual(await at('releases', { address: second.address }), await ask(second.address, 'releases', {}))
     })
 
     it('give the upgrade lock to one host', async () => {

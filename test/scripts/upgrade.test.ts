@@ -48,6 +48,37 @@ describe('scripts/upgrade.sh', () => {
     ])
   })
 
+  describe('from before 0.9.0', () => {
+    beforeEach(() => {
+      host.versions = { host1: '0.8.0', host2: '0.8.0', host3: '0.8.0' }
+    })
+
+    it('refuses a running cluster before it loads images, also with --now', async () => {
+      host.write('images.tar.gz', '')
+      const upgrade = await host.upgrade('--now')
+      assertOutcome(upgrade, 1, [])
+      assertMentions(upgrade.stderr, 'host2 runs Rollcall 0.8.0', '62e6ff09')
+    })
+
+    it('refuses a cluster whose agents know no levels', async () => {
+      host.level = undefined
+      const upgrade = await host.upgrade()
+      assertOutcome(upgrade, 1, [])
+      assertMentions(upgrade.stderr, 'level 1', '62e6ff09')
+    })
+
+    it('upgrades a host that returns to a current cluster', async () => {
+      host.versions = { host1: '0.8.0' }
+      assertOutcome(await host.upgrade(), 0, lockedUpgrade)
+    })
+
+    it('starts a host of a stopped cluster', async () => {
+      host.hasLeader = false
+      host.answers = runsNewRegistry
+      assertOutcome(await host.upgrade('--now'), 0, unlockedUpgrade)
+    })
+  })
+
   describe('with an address of no member in JOIN_IP', () => {
     const settings = 'NODE_NAME=host1\nDNS_BIND=127.0.0.1\nJOIN_IP=10.0.77.99'
     beforeEach(() => {

@@ -1,5 +1,6 @@
 /** `init` and `host` on the doubles. `host-sequences.test.ts` combines the commands at random. */
 import assert from 'node:assert/strict'
+import { rollcallVersion } from 'registry/versions'
 import { assertMentions } from '../../../test/mentions.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
 import { readSettings } from '../src/cli/access/settings.ts'
@@ -30,6 +31,32 @@ describe('the host commands', () => {
     await bench.apply({ db: { image: 'db:1', volumes: ['rows:/rows'] } })
     await bench.untilArmed()
   }
+
+  describe('with hosts from before 0.9.0', () => {
+    beforeEach(() => bench.expectHosts(`init --yes ${threeHosts}`))
+
+    function install(release: string, ...names: string[]): void {
+      for (const name of names) Object.assign(bench.server(name), { files: release, images: release, agent: release })
+    }
+
+    for (const line of ['host upgrade', `host upgrade ${threeHosts}`, 'host add root@host4', `init ${threeHosts}`])
+      it(`refuse "${line}" before any change`, async () => {
+        install('0.8.0', 'host1', 'host2', 'host3')
+        assertMentions(await bench.expectHosts(`${line} --yes`, 1), 'host2 runs Rollcall 0.8.0', '62e6ff09')
+        assert.equal(bench.server('host1').files, '0.8.0')
+        assert.equal(bench.server('host1').images, '0.8.0')
+        assert.equal(bench.server('host4').hasDocker, false)
+      })
+
+    it('upgrade a returning host first', async () => {
+      install('0.9.0', 'host1', 'host2')
+      install('0.8.0', 'host3')
+      assertMentions(await bench.expectHosts('host upgrade --yes', 1), 'upgrade host3 first')
+      await bench.expectHosts('host upgrade --yes host3')
+      await bench.expectHosts('host upgrade --yes')
+      for (const name of ['host1', 'host2', 'host3']) assert.equal(bench.server(name).agent, rollcallVersion)
+    })
+  })
 
   describe('init', () => {
     for (const [state, prepare] of Object.entries({

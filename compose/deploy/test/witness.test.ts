@@ -47,17 +47,12 @@ describe('a witness', () => {
     assert.deepEqual(bench.contentsOfWitness('host3'), [])
   })
 
-  it('is refused without two servers, beside another witness, and while a member has an older release', async () => {
+  it('is refused without two servers, and beside another witness', async () => {
     const messages = [await errorOf('init --yes --witness root@host3 root@host1')]
     await bench.expectHosts('init --yes root@host1 root@host2')
     messages.push(await errorOf('host add --yes --witness root@host2'))
     messages.push(await errorOf('host add --yes --witness root@host3 --witness root@host4'))
     messages.push(await errorOf('host add --yes --with traefik --witness root@host3'))
-    const member = bench.membership.members.get('host2')!
-    member.isWitness = undefined
-    messages.push(await errorOf('host add --yes --witness root@host3'))
-    assert.equal(bench.server('host3').hasDocker, false)
-    member.isWitness = false
     await bench.expectHosts('host add --yes --witness root@host3')
     messages.push(await errorOf('host add --yes --witness root@host4'))
     matchSnapshot(messages)

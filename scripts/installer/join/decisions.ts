@@ -1,5 +1,6 @@
 /** Examines the hosts and asks the user. Changes nothing on any host. */
 import { readFileSync } from 'node:fs'
+import { checkReleases } from '../host/cluster-releases.ts'
 import { checkRequirements } from '../host/engine.ts'
 import { fail } from '../lib/errors.ts'
 import { type EntryPlan, planEntry } from './entry-settings.ts'
@@ -31,6 +32,7 @@ export async function decide(typed: JoinRequest): Promise<Decisions> {
   const entry = planEntry(request, description.tunnel)
   const { others, token } =
     options.targets.length > 0 ? await examineOtherHosts(request, description) : { others: [], token: undefined }
+  await checkReleases(host, [host.name, ...others.map(({ name }) => name)], [])
   chooseNetwork(request, description)
   const projects = chooseProjects(request)
   const readReplica = await chooseVote(request, description)

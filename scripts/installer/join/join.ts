@@ -1,4 +1,5 @@
 /** join.sh: decides, applies the phases, and reports. Nothing changes before the first phase. */
+import { checkReleases } from '../host/cluster-releases.ts'
 import { checkRequirements, requireDocker } from '../host/engine.ts'
 import { hasProgram } from '../host/files.ts'
 import { Installation } from '../host/installation.ts'
@@ -46,6 +47,7 @@ async function apply(decisions: Decisions): Promise<void> {
 async function printJoinCommand(host: Installation): Promise<void> {
   if (!host.publicIp || !host.agent)
     fail('this host has not joined a cluster yet; run scripts/join.sh without --hand-out first')
+  await checkReleases(host, [host.name], [])
   await handOut(host)
   await sayNextHost(host, tokenOfEnvironment())
 }

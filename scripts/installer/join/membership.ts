@@ -4,9 +4,10 @@ import { keepsRestarting, showLog } from '../host/engine.ts'
 import { isForPlugin, say } from '../host/terminal.ts'
 import { docker } from '../lib/command.ts'
 import { fail } from '../lib/errors.ts'
+import { upgradeObstacle } from '../lib/upgrade-check.ts'
 import { pause, stopwatch } from '../lib/waiting.ts'
 import type { JoinPlan } from './plan.ts'
-import { failUnreached, seemsBehindNat } from './reachability.ts'
+import { failUnreached, seemsBehindNat, undoInstallation } from './reachability.ts'
 
 /** In seconds: for the whole join, for a refusal to be final, for a leader despite too few servers, and for contact through NAT. */
 const timeouts = { member: 90, refusal: 15, leader: 5, nat: 20 }
@@ -64,6 +65,17 @@ export async function awaitMembership(plan: JoinPlan): Promise<ClusterView> {
     say(`waiting for the cluster (${waited} s)${reason && `: ${reason}`}`)
     nextReport = waited + 10
   }
+}
+
+/** The upgrade's check for a new host. A cluster that requires tokens tells its releases only to a member. */
+export async function leaveOutdatedCluster(plan: JoinPlan): Promise<void> {
+  const { agent, name } = plan.host
+  const cluster = await askCluster(agent, 'releases', {})
+  if (cluster === undefined) return
+  const obstacle = upgradeObstacle({ ...cluster, agents: cluster.agents.filter((each) => each.name !== name) }, name)
+  if (obstacle === undefined) return
+  const outcome = (await undoInstallation(plan)) || 'To remove this host from the cluster, run scripts/leave.sh --purge'
+  fail(`${obstacle}.\n${outcome}`)
 }
 
 const lastRefusal = (agent: string): string =>

@@ -2,6 +2,7 @@
  * The phases of join.sh, in their order. A phase gets the results of earlier phases as arguments. Each phase looks at the host before it
  * acts, so an interrupted run can be repeated. A dry run skips every phase, so all work must be inside a phase.
  */
+import { checkReleases } from '../host/cluster-releases.ts'
 import { installPlugin } from '../host/docker-plugin.ts'
 import { hasImage, isRunning } from '../host/engine.ts'
 import { installCommands } from '../host/host-commands.ts'
@@ -20,7 +21,7 @@ import type { Decisions } from './decisions.ts'
 import { checkFloatingAddress } from './entry-point.ts'
 import type { EntryPlan } from './entry-settings.ts'
 import { type ManagementToken, saveDeployToken } from './management-token.ts'
-import { awaitMembership, type ClusterView } from './membership.ts'
+import { awaitMembership, type ClusterView, leaveOutdatedCluster } from './membership.ts'
 import { setUpOtherHost, testPortsOfAllHosts } from './other-hosts.ts'
 import { isSecured, type JoinPlan } from './plan.ts'
 import { fitMtu, refuseBehindNat, sayClosedMemberPorts } from './reachability.ts'
@@ -45,6 +46,7 @@ export async function runPhases(decisions: Decisions, phase: RunPhase): Promise<
   const token = (await start(plan, consent, phase)) ?? decisions.token
   const joined = await phase('Wait until this host is a member', async () => {
     const view = await awaitMembership(plan)
+    if (view.hasLeader && plan.joinIp !== '' && !plan.hasData) await leaveOutdatedCluster(plan)
     if (plan.tunnel && view.hasLeader) await awaitPeerRow(host)
     if (hasNetworkEntry) await withdrawNetworkEntry(host)
     return view
@@ -83,6 +85,7 @@ async function prepare({ plan, entry }: Decisions, phase: RunPhase): Promise<voi
   if (plan.joinIp !== '' && !plan.tunnel && !isForPlugin)
     await phase('Test the connection to the cluster', async () => {
       await refuseBehindNat(plan)
+      if (!plan.host.agent) await checkReleases(plan.host, [plan.host.name], plan.members)
       await sayClosedMemberPorts(plan)
     })
 }

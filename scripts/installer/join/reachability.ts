@@ -76,8 +76,8 @@ export async function failUnreached(plan: JoinPlan, seconds: number): Promise<ne
   - There is no NAT between the hosts. ${natRemedies}`)
 }
 
-/** The agent has received nothing from the cluster, so its volumes hold only what this run has created. @returns the outcome, or nothing after a failure */
-async function undoInstallation({ host, options, formerSettings }: JoinPlan): Promise<string> {
+/** Call only for a host that had no data before this run. @returns the outcome, or nothing after a failure */
+export async function undoInstallation({ host, options, formerSettings }: JoinPlan): Promise<string> {
   const { agent } = host
   // The agent exits after it has left, and would join again if Docker restarted it.
   docker`update --restart=no ${agent}`.run(showErrors)

@@ -12,11 +12,7 @@ import type { LeaveOptions } from './options.ts'
 export const leaveOverSsh = (options: LeaveOptions): Promise<ExaminedHost[]> =>
   deferringSignals(async () => {
     const machines = options.targets.map((target) => new Machine(target))
-    const hosts = await examineAll(
-      machines,
-      { rootOption: options.restoresDns ? '--restore-docker-dns' : '' },
-      (machine) => check(machine, options),
-    )
+    const hosts = await examineAll(machines, { rootOption: options.restoresDns ? '--restore-docker-dns' : '' }, check)
     for (const [index, host] of hosts.entries()) {
       if (!options.isDryRun)
         await awaitRemovals(
@@ -31,16 +27,13 @@ export const leaveOverSsh = (options: LeaveOptions): Promise<ExaminedHost[]> =>
     return options.isDryRun ? [] : hosts
   })
 
-async function check(machine: Machine, { flags }: LeaveOptions): Promise<ExaminedHost> {
+async function check(machine: Machine): Promise<ExaminedHost> {
   const host = await examine(machine)
   if (host.dockerError) fail(`cannot use Docker: ${host.dockerError}`)
   if (!host.installation)
     fail(
       `could not find scripts/leave.sh in ${host.folder}; if Rollcall is installed on that host, log in and run its scripts/leave.sh`,
     )
-  const unknown = flags.find((flag) => !host.leaveOptions.includes(flag))
-  if (unknown)
-    fail(`the release on that host has no option ${unknown}; upgrade the host with scripts/join.sh, or omit the option`)
   return host
 }
 

@@ -20,7 +20,7 @@ export type JoinIpCheck =
  */
 export async function checkJoinIp(ask: Ask, settings: Values, removed: readonly string[]): Promise<JoinIpCheck> {
   const { JOIN_IP = '', NODE_NAME = '', NETWORK_TUNNEL } = settings
-  const words = JOIN_IP.match(/[^\s,]+/g) ?? []
+  const words = wordsIn(JOIN_IP)
   if (words.length === 0) return { state: 'current' }
   const members = (await ask('has-leader', {})) ? await ask('members', {}) : undefined
   // A member that has not moved into the tunnel yet will answer at such an address.
@@ -41,11 +41,21 @@ export async function checkJoinIp(ask: Ask, settings: Values, removed: readonly 
   return { state: 'outdated', joinIp: (kept.length > 0 ? kept : others).join(' ') }
 }
 
+const wordsIn = (joinIp: string): string[] => joinIp.match(/[^\s,]+/g) ?? []
+
+/** The addresses and names in a value of JOIN_IP, without ports and brackets. */
+export const addressesIn = (joinIp: string): string[] => wordsIn(joinIp).map(withoutPort)
+
+function withoutPort(word: string): string {
+  const [, address = word] = /^\[(.+)\](?::\d+)?$/.exec(word) ?? /^([^:]+):\d+$/.exec(word) ?? []
+  return address
+}
+
 const wordFor = ({ address, gossipPort }: ClusterMember): string =>
   gossipPort === undefined ? address : `${urlHost(address)}:${gossipPort}`
 
 /** The address of ADDRESS[:PORT], in one spelling. Undefined for a name. */
 function addressIn(word: string): string | undefined {
-  const [, address = word] = /^\[(.+)\](?::\d+)?$/.exec(word) ?? /^([^:]+):\d+$/.exec(word) ?? []
+  const address = withoutPort(word)
   return isIP(address) === 0 ? undefined : URL.parse(`http://${urlHost(address)}`)?.hostname
 }

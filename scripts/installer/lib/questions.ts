@@ -41,8 +41,8 @@ export interface Questions {
   /** Releases the lock. False if the cluster has refused, such as without a leader. */
   'destroy-session'(args: { session: string }): boolean
 
-  /** The servers whose release does not know witnesses, or is unknown. */
-  'outdated-for-witness'(args: NoArguments): string[]
+  /** An agent of any release answers, unless it finds no leader within 3 seconds. `address` asks another host's agent, without a token. */
+  releases(args: { address?: string }): ClusterReleases
 
   /** Whether a member can move into the tunnel. */
   'tunnel-obstacle'(args: NoArguments): Verdict
@@ -98,6 +98,13 @@ export interface ClusterMember {
   /** Absent for the default port, 8301. */
   gossipPort?: number
   isVoter: boolean
+}
+
+export interface ClusterReleases {
+  /** The data format level. */
+  level: number
+  /** All agents that have not left. The version is from the agent's gossip tag, and unknown with the status `none`. */
+  agents: { name: string; status: MemberStatus; version: string }[]
 }
 
 export interface Membership {

@@ -27,7 +27,6 @@ export interface HostFacts {
   /** The directory that has scripts/leave.sh. */
   installation: string
   isClone: boolean
-  leaveOptions: string[]
   settings: Values
   /** The ID of the agent's container. */
   agent: string
@@ -118,7 +117,6 @@ export async function examine(machine: Machine): Promise<ExaminedHost> {
     isFolderWritable: is('writable'),
     installation: fact('installation'),
     isClone: is('clone'),
-    leaveOptions: linesOf(fact('leave-options')),
     settings,
     agent: fact('agent'),
     isAgentRunning: is('running'),

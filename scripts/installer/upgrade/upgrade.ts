@@ -1,5 +1,6 @@
 /** upgrade.sh: replaces Rollcall's containers on this host, while the cluster and the user's containers keep running. */
 import { askCluster, sayWhatIf } from '../host/agent.ts'
+import { checkReleases } from '../host/cluster-releases.ts'
 import { endStandby, hasStandby, standbyContainer, standbyMinutes } from '../host/dns-standby.ts'
 import { installPlugin } from '../host/docker-plugin.ts'
 import { checkRequirements, imageId, inspect, isRunning, requireDocker } from '../host/engine.ts'
@@ -11,6 +12,7 @@ import { applyPhases, ask, isForPlugin, say, sayDetail } from '../host/terminal.
 import { docker } from '../lib/command.ts'
 import { fail } from '../lib/errors.ts'
 import { deferringSignals, shielded } from '../lib/interruption.ts'
+import { addressesIn } from '../lib/join-ip.ts'
 import { type Phase, phase } from '../lib/phases.ts'
 import { lastLine } from '../lib/text.ts'
 import { agentObstacle, replaceAgent } from './agent-replacement.ts'
@@ -37,6 +39,7 @@ export async function upgrade(root: string, args: string[]): Promise<void> {
   if (!host.hasSettings)
     fail('this host has not joined a cluster yet (compose/.env does not exist); run scripts/join.sh first')
   const builds = new Builds(host, rollsBack)
+  if (!rollsBack) await checkReleases(host, [host.name], addressesIn(host.setting('JOIN_IP')))
   if (!rollsBack && !args.includes('--no-build')) {
     if (isDryRun) say('--dry-run neither builds nor loads images, so this plan is for the images that the host has now')
     else if (!(await provideImages(host, builds.services)))

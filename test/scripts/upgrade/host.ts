@@ -26,6 +26,10 @@ export class Host {
   voters: string[] = ['host1', 'host2', 'host3']
   readReplicas: string[] = []
   hasLeader = true
+  /** The release of each agent other than 0.9.0, by name. */
+  versions: Record<string, string> = {}
+  /** Undefined for agents that lack the endpoint for levels. */
+  level: number | undefined = 9
   /** The address of each member, by name, for the tests that need addresses. */
   memberAddresses: Record<string, string> | undefined
   isHealthy: (server: string) => boolean = () => true
@@ -146,6 +150,10 @@ export class Host {
       return json(members.map(([Name, Addr]) => ({ Name, Addr, Status: 1, Tags: { port: '8300' } })))
     }
     if (!this.hasLeader && !url.startsWith('/v1/agent/')) return { status: 500, text: 'No cluster leader' }
+    if (url === '/v1/rollcall/levels') {
+      const Agents = this.voters.map((Name) => ({ Name, Status: 'alive', Build: this.versions[Name] ?? '0.9.0' }))
+      return this.level === undefined ? { status: 404, text: '' } : json({ Level: this.level, Agents })
+    }
     if (url === '/v1/rollcall/network/peers') return json({ Hosts: [{ Name: 'host1', Endpoint: '' }] })
     if (url !== '/v1/operator/autopilot/health') return undefined
     const names = [...new Set(['host1', ...this.voters, ...this.readReplicas])]

@@ -290,6 +290,7 @@ export class HostBench extends ProjectBench {
       address,
       isVoter,
       isWitness,
+      version: () => server.agent,
       isAlive: () => server.isUp && server.isAgentRunning,
     })
     // The leader's duty.

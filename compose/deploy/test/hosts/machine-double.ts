@@ -1,5 +1,4 @@
 /** A login to a `ServerDouble`. The scripts are reduced to their effects and their refusals. `machine-contract.ts` compares the double with SSH. */
-import { rollcallVersion } from 'registry/versions'
 import type { PortProbe } from 'rollcall-installer/lib/blocked-ports'
 import type { EntrySettings } from 'rollcall-installer/lib/entry-settings'
 import { Failure, fail } from 'rollcall-installer/lib/errors'
@@ -65,11 +64,7 @@ export class MachineDouble implements HostMachine {
   }
 
   readFile(path: string) {
-    return this.run(() => {
-      const { files } = this.server
-      if (files && path.endsWith('/compose/compose.yml')) return files === rollcallVersion ? 'WITNESS' : ''
-      return fail(`could not read ${path} on ${this.label}: No such file or directory`)
-    })
+    return this.run(() => fail(`could not read ${path} on ${this.label}: No such file or directory`))
   }
 
   installedImages() {

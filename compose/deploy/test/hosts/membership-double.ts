@@ -9,8 +9,8 @@ export interface Member {
   name: string
   address: string
   isVoter: boolean
-  /** Undefined for a release that does not know witnesses. */
-  isWitness: boolean | undefined
+  isWitness: boolean
+  version(): string
   isAlive(): boolean
 }
 
@@ -61,10 +61,17 @@ export class MembershipDouble {
           address,
           isVoter,
         })),
-      'outdated-for-witness': () =>
-        this.hasQuorum
-          ? [...this.members.values()].flatMap(({ name, isWitness }) => (isWitness === undefined ? name : []))
-          : undefined,
+      releases: () => {
+        if (!this.hasQuorum) return undefined
+        return {
+          level: 9,
+          agents: [...this.members.values()].map(({ name, isAlive, version }) => ({
+            name,
+            status: isAlive() ? 'alive' : 'failed',
+            version: version(),
+          })),
+        }
+      },
       may: () => token === managementToken,
       'save-deploy-token': () => this.hasQuorum,
       'await-member': ({ expectedServers }) => ({

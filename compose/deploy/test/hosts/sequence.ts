@@ -27,7 +27,7 @@ interface Intent {
 export const firstWitnessSeed = 1001
 
 const attemptsMax = 6
-const formerRelease = '0.8.0'
+const formerRelease = '0.9.0'
 const someProviders: Provider[] = ['a public /32', "a private network behind the provider's firewall", "Oracle's rules"]
 
 /** @returns how often each command and each disturbance has occurred @throws Error with the seed and the commands' output */

@@ -45,7 +45,6 @@ export class ServerDouble {
       isFolderWritable: true,
       installation: this.files && folder,
       isClone: false,
-      leaveOptions: this.files ? ['--dry-run'] : [],
       settings: { ...this.settings },
       agent: this.agent && `agent of ${this.name}`,
       isAgentRunning: this.isAgentRunning,

@@ -17,6 +17,7 @@ import type { HostOptions } from './host-options.ts'
 import type { Laptop } from './laptop.ts'
 import { managementToken } from './operator-token.ts'
 import { reviewAndApply } from './plan-review.ts'
+import { checkReleases } from './release-check.ts'
 import { disconnectionPhase, leavingPhases } from './removal.ts'
 import { examineListedHosts, examineNewHosts } from './servers.ts'
 import { Setup } from './setup-phases.ts'
@@ -58,7 +59,7 @@ async function planAddition(
     hasLoadBalancer: hasLoadBalancer(options, all),
   })
   const setup = new Setup(laptop, plan, options)
-  await setup.requireWitnessSupport()
+  await checkReleases([plan.seed], plan.hosts)
   const joining: Phase[] = [
     ...setup.joining(),
     ...phase(`Connect this machine to ${namesOf(plan.hosts)}`, () => saveHostList(laptop, plan.hosts)),

@@ -14,6 +14,7 @@ import { namesOf } from './host-machine.ts'
 import type { HostOptions } from './host-options.ts'
 import type { Laptop } from './laptop.ts'
 import { reviewAndApply } from './plan-review.ts'
+import { checkReleases } from './release-check.ts'
 import { parseServerAddress } from './servers.ts'
 
 export async function upgradeHosts(laptop: Laptop, options: HostOptions): Promise<number> {
@@ -22,7 +23,7 @@ export async function upgradeHosts(laptop: Laptop, options: HostOptions): Promis
     values: { archive },
   } = options
   const release = laptop.findRelease(archive)
-  // The plugin cannot connect to the oldest releases.
+  // These targets need no connection to the cluster, which may be stopped.
   const hasSshTargets = operands.some(isSshTarget)
   const hosts = hasSshTargets
     ? await laptop.examineServers(operands.map(parseServerAddress), {
@@ -33,6 +34,7 @@ export async function upgradeHosts(laptop: Laptop, options: HostOptions): Promis
         for (const name of operands) requireMember(cluster, name)
         return examineMembers(laptop, cluster, (name) => operands.length === 0 || operands.includes(name))
       })
+  await checkReleases(hosts, hosts)
   const present = await inParallel(hosts, async (host) => {
     const { version, names } = await host.machine.installedImages()
     if (!archive && version.localeCompare(rollcallVersion, 'en', { numeric: true }) > 0)
@@ -60,7 +62,7 @@ export async function upgradeHosts(laptop: Laptop, options: HostOptions): Promis
       ),
     ),
   ]
-  // A standby starts the containers as its plan says, and an older plugin may have left out what a takeover needs.
+  // A standby starts the containers as its plan says, so the plans must come from this release too.
   if (!hasSshTargets)
     phases.push(
       phase('Update the plans of the standbys and the scheduled jobs', async () => {

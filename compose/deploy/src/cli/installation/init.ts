@@ -15,6 +15,7 @@ import type { HostOptions } from './host-options.ts'
 import type { Laptop } from './laptop.ts'
 import { managementToken } from './operator-token.ts'
 import { reviewAndApply } from './plan-review.ts'
+import { checkReleases } from './release-check.ts'
 import { examineListedHosts } from './servers.ts'
 import { Setup } from './setup-phases.ts'
 import { planSetup, runsTraefik } from './setup-plan.ts'
@@ -54,7 +55,7 @@ export async function init(laptop: Laptop, options: HostOptions): Promise<number
       'The cluster has further hosts. To see which losses your sites survive, run "docker rollcall status".',
     ]
   }
-  await setup.requireWitnessSupport()
+  await checkReleases([seed], hosts)
   if (seed.cluster) setup.token = await seed.machine.unshownToken()
   const showsSecrets = !seed.cluster || setup.token !== ''
   if (!showsSecrets && (setup.newHosts.length > 0 || options.values['token-file']))

@@ -51,19 +51,6 @@ export class Setup {
     return [...this.#plan.notes, ...(this.defersTraefik ? [deferral] : [])]
   }
 
-  /** An older leader would take a witness for an abandoned host. */
-  async requireWitnessSupport(): Promise<void> {
-    const { seed } = this.#plan
-    if (!seed.cluster || !this.newHosts.some(({ isWitness }) => isWitness)) return
-    const outdated =
-      (await seed.machine.ask('outdated-for-witness', {})) ??
-      fail(`the agent on ${seed.name} does not respond, or the cluster has no leader. No host was changed`)
-    if (outdated.length > 0)
-      fail(
-        `the release on ${outdated.join(', ')} does not know witnesses; run "docker rollcall host upgrade" first, and remove any lost host. No host was changed`,
-      )
-  }
-
   /** Call after the last phase. @returns lines for the user */
   async testEntryPorts(): Promise<string[]> {
     const { hosts, entryPoint } = this.#plan
@@ -191,11 +178,6 @@ export class Setup {
 
   async #join(host: PlannedHost, request: JoinRequest): Promise<void> {
     if (host.isEntry) await this.#addEntrySettings(host)
-    const isNewWitness = host.isWitness && request.kind !== 'complete'
-    if (isNewWitness && !(await host.machine.readFile(`${host.folder}/compose/compose.yml`)).includes('WITNESS'))
-      fail(
-        `the release for ${host.name} does not know witnesses; omit --archive, or use the archive of a newer release`,
-      )
     await host.machine.join(request, this.#startsTraefik(host) ? this.#plan.entry : undefined)
   }
 

@@ -43,7 +43,6 @@ const member = (number: number, settings = {}) =>
   bare(number, {
     agent: 'c1',
     cluster: 'one',
-    leaveOptions: ['--dry-run'],
     settings: { PUBLIC_IP: `10.0.0.${number}`, COMPOSE_FILE: 'network.yml:secure.yml', ...settings },
   })
 const entryOf = (words: string, model?: Server) =>
@@ -154,7 +153,6 @@ describe('the plan of an installation', () => {
       { hasDocker: false, system: 'alpine' },
       { freeMegabytes: 12 },
       { listeners: ['udp UNCONN 0 0 0.0.0.0:51820 *:*'] },
-      { ...member(8), leaveOptions: [] },
     ]
     matchSnapshot(await refusal(plan([member(1), ...changes.map((each, index) => bare(index + 2, each))])))
   })

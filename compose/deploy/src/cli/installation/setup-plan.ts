@@ -249,15 +249,12 @@ function remediesFor(host: Candidate): Remedies {
 }
 
 function clusterObstacle(host: Candidate & Role, seed: Candidate, earlier: (Candidate & Role)[]): string | undefined {
-  const { name, cluster, settings } = host
+  const { name, settings } = host
   const remedies = remediesFor(host)
   const otherCluster = otherClusterObstacle(host, seed.cluster, remedies)
   if (otherCluster) return otherCluster
   if (!seed.cluster && (settings.JOIN_IP || (!host.agent && featuresOf(settings.COMPOSE_FILE).isSecure)))
     return `the host has the settings of an earlier cluster; to delete these settings and the agent's data, ${purgeAdvice(host)}`
-  // This option came with the installer whose other options the plugin uses.
-  if (cluster && !host.leaveOptions.includes('--dry-run'))
-    return `the host runs an older release; run "docker rollcall host upgrade ${host.machine.label}" first`
   if (host.chosenName && host.chosenName !== name)
     return `the host is a member under the name ${name}; omit "${host.chosenName}="`
   return identityObstacle(host, earlier, remedies)

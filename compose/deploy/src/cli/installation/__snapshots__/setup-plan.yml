@@ -17,7 +17,6 @@ the plan of an installation names the obstacles of all hosts:
       root@host5: Docker is missing, and Rollcall installs it only on Debian and Ubuntu; see https://docs.docker.com/engine/install/
       root@host6: the disk has 12 MB free, but the installation needs 1500 MB for /opt/rollcall and Docker's data; free some space
       root@host7: another process is using port 51820/udp, which Rollcall needs; stop it, or set NETWORK_PORT to a free port in /opt/rollcall/compose/.env
-      root@host8: the host runs an older release; run "docker rollcall host upgrade root@host8" first
 the options of init refuse an email address that Let's Encrypt refuses:
   - "--https: Let's Encrypt refuses the email address \"you@example.com\", because example.com is only a placeholder. Replace it with your own email address"
 the options of init only warn of such an email address if the cluster has it already:

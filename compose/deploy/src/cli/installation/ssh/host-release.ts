@@ -6,6 +6,7 @@ import type { Readable } from 'node:stream'
 import { rollcallVersion } from 'registry/versions'
 import { command, docker, type Outcome, pipeFrom } from 'rollcall-installer/lib/command'
 import { fail } from 'rollcall-installer/lib/errors'
+import { isTooOld, previousRelease } from 'rollcall-installer/lib/upgrade-check'
 import { inParallel } from 'rollcall-installer/lib/waiting'
 import { buildNetworkOptions, checkContainersStart } from 'rollcall-installer/remote/build-host'
 import { allImages, receiveFiles } from 'rollcall-installer/remote/delivery'
@@ -98,9 +99,10 @@ function archivedRelease(path: string): HostRelease {
   const folder = mkdtempSync(join(tmpdir(), 'rollcall-release-'))
   process.once('exit', () => rmSync(folder, { recursive: true, force: true }))
   const { ok, errors } = command`tar -xf ${path} -C ${folder} rollcall/compose rollcall/scripts`.run()
-  if (!ok || !existsSync(`${folder}/rollcall/scripts/installer`))
+  const manifest = `${folder}/rollcall/scripts/installer/package.json`
+  if (!ok || !existsSync(manifest) || isTooOld(JSON.parse(readFileSync(manifest, 'utf8')).version))
     fail(
-      `--archive: expected the file rollcall-docker-VERSION.tar of release 0.8.0 or later, received "${path}"${errors && ` (${errors.split('\n')[0]})`}`,
+      `--archive: expected the file rollcall-docker-VERSION.tar of release ${previousRelease.version} or later, received "${path}"${errors && ` (${errors.split('\n')[0]})`}`,
     )
   return {
     installFiles: filesIn(`${folder}/rollcall`),

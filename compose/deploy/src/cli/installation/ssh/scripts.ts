@@ -1,4 +1,4 @@
-/** Runs the installer's scripts on a host. A member's scripts may be of release 0.8.0, so the arguments use no later option. */
+/** Runs the installer's scripts on a host. A member's scripts may be of release 0.9.0, so the arguments use no later option. */
 import { printError } from 'registrator/print'
 import { type Command, command, when } from 'rollcall-installer/lib/command'
 import { fail } from 'rollcall-installer/lib/errors'
@@ -41,7 +41,7 @@ export function joinArguments(request: JoinRequest): Command {
   return command`--name ${name} ${projects} ${vote} ${contactArguments(contact)}`
 }
 
-/** A member keeps its role. Older scripts ignore the variable. */
+/** A member keeps its role. */
 export function roleVariables(request: JoinRequest): string[] {
   if (request.kind === 'complete') return []
   const { isWitness } = request.kind === 'create' ? request : request.role

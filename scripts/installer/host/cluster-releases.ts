@@ -1,0 +1,33 @@
+/** Asks the cluster for its releases, for the upgrade's check. */
+import { fail } from '../lib/errors.ts'
+import { clusterAnswer, probeCommand } from '../lib/programs.ts'
+import type { ClusterReleases } from '../lib/questions.ts'
+import { hostTexts } from '../lib/scripts.ts'
+import { upgradeObstacle } from '../lib/upgrade-check.ts'
+import { inParallel } from '../lib/waiting.ts'
+import { askCluster } from './agent.ts'
+import { hasImage } from './engine.ts'
+import type { Installation } from './installation.ts'
+
+/** Fails unless each of the named hosts may run this release. @param members the addresses to ask if this host's agent cannot tell */
+export async function checkReleases(
+  { agent }: Installation,
+  names: readonly string[],
+  members: readonly string[],
+): Promise<void> {
+  const cluster = (agent && (await askCluster(agent, 'releases', {}))) || (await askMembers(members))
+  for (const name of names) {
+    const obstacle = upgradeObstacle(cluster, name)
+    if (obstacle) fail(obstacle)
+  }
+}
+
+/** The requests have no token, so a cluster that requires tokens does not answer. */
+async function askMembers(addresses: readonly string[]): Promise<ClusterReleases | undefined> {
+  if (addresses.length === 0 || !hasImage('rollcall/registry')) return undefined
+  const answers = await inParallel(addresses, async (address) => {
+    const program = probeCommand('registry', 'host', ['releases', JSON.stringify({ address })])
+    return clusterAnswer<'releases'>(await program.start({ input: hostTexts.cluster }))
+  })
+  return answers.find((answer) => answer !== undefined)
+}
