@@ -36,7 +36,7 @@ export function tokenHash(token: AclTokenDefinition, digest: Digest): string {
   return contentHash(digest, description, local, policies, roles, serviceIdentities, nodeIdentities, legacy, ...more)
 }
 
-/** A row without newer fields has the hash that older builds give it: datacenters of different builds compare hashes. */
+/** Fields without a value do not count. The hash of a row must never change: datacenters compare hashes. */
 function newer(...fields: unknown[]): unknown[] {
   return fields.every((field) => field === undefined) ? [] : fields
 }

@@ -130,7 +130,7 @@ class PolicyReader {
     } else if (kind === undefined) {
       this.#ignore(given, value, `"${given}" has no effect: expected ${kindsText(this.#language)}`)
     } else if (kind.resource === 'mesh' && !(typeof value === 'string' && /^(read|write|deny|)$/i.test(value))) {
-      // Released builds stored any rule for this resource. Their tokens keep their other rights.
+      // Only a warning: a stored policy may have such a rule, and its tokens keep their other rights.
       this.#ignore(given, value, `"${given}" has no effect: expected "read", "write" or "deny"`)
     } else if (isNameless(kind.resource)) {
       const level = textOf(value, kind.word)

@@ -1,4 +1,4 @@
-/** Finds stored rules that the API would reject because they cannot see their input. They come from older releases, snapshots and replication. */
+/** Finds stored rules that the API would reject because they cannot see their input. Snapshots, replication and the log do not check them. */
 import { type BindingFault, bindingFault } from './bindings.ts'
 import { type DenialFault, ignoredDenial } from './ignored-denials.ts'
 import { type JwtConfig, storedJwtConfig } from './jwt-config.ts'

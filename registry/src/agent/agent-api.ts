@@ -493,8 +493,6 @@ export interface AgentFormat {
   build: string
   /** The highest level that the agent knows. */
   level: FormatVersion
-  /** Set for a server that knows the role of a witness. */
-  knowsWitnesses?: true
 }
 
 export interface RaftServer {
@@ -505,7 +503,7 @@ export interface RaftServer {
   address: string
   leader: boolean
   voter: boolean
-  /** The last index of the server's log. A follower knows only its own, and older builds report none. */
+  /** The last index of the server's log. A follower knows only its own. */
   lastIndex?: Index
 }
 
@@ -538,11 +536,11 @@ export interface ServerHealth {
   lastIndex: Index
   healthy: boolean
   voter: boolean
-  /** The server runs with `-read-replica`. Leaders of older builds do not report this. */
+  /** The server runs with `-read-replica`. */
   readReplica?: boolean
   /** Wall clock time of the last change of `healthy`. */
   stableSince: Millis
-  /** The metadata of the server's node. Leaders of older builds report none. */
+  /** The metadata of the server's node. */
   meta?: Readonly<Record<string, string>> | null
 }
 

@@ -152,7 +152,6 @@ export class Coordinates implements CoordinatesApi {
         if (error instanceof PermissionDenied || error instanceof AclNotFound) {
           const accessorID = acl.accessorOf(tokenKey)
           io.log('warn', 'agent', 'Coordinate update blocked by ACLs', { accessorID, remedy: nodeRemedy })
-          // A leader of an older release does not know this method.
         } else io.log('debug', 'consul', `could not send the network coordinate: ${error.message}`)
       })
       .finally(() => {

@@ -20,7 +20,6 @@ import type { AgentOptions } from './agent-options.ts'
 import type { Deadlines } from './deadlines.ts'
 import { LeaderLoop } from './leader/leader-loop.ts'
 import { Sessions } from './leader/sessions.ts'
-import { LeadershipTakeover } from './leadership-takeover.ts'
 import type { Pools } from './members/pools.ts'
 import type { Forward } from './rpc/forward.ts'
 import type { Replication } from './rpc/replication.ts'
@@ -74,7 +73,6 @@ export class ServerRole {
   readonly aclReplication: AclReplication
   readonly leaderLoop: LeaderLoop
   readonly silentServers: SilentServers
-  readonly #takeover: LeadershipTakeover
   readonly #outages: OutageRecorder
   /** The bootstrap job; undefined: this server waits until another one adds it to a cluster. */
   readonly #bootstrap: Reconciler | undefined
@@ -96,7 +94,6 @@ export class ServerRole {
     this.sessions = new Sessions({ io, store, forward, replica })
     this.aclBootstrap = new AclBootstrap({ io, store, forward, tokensFrom: tokenSource(agent) })
     this.aclReplication = openAclReplication(options)
-    this.#takeover = new LeadershipTakeover({ self, replica, members: () => options.pools.members('lan') })
     this.#outages = new OutageRecorder(options)
     this.silentServers = new SilentServers({ ...options, self })
     registerServerMethods({
@@ -135,7 +132,6 @@ export class ServerRole {
     this.#bootstrap?.tick(now)
     this.#merge.tick(now)
     this.sessions.tick(now)
-    this.#takeover.tick(now)
     this.#outages.tick(now)
     this.silentServers.tick(now)
     this.leaderLoop.tick(now)

@@ -1,6 +1,6 @@
 /**
  * Interprets the causes of events. The store's wording (`store/state-changes.ts`) is replicated state and cannot change, and the event log
- * also holds causes that older agents and registrators wrote. Other code calls these functions instead of matching the text.
+ * keeps every cause in the words in which it was written. Other code calls these functions instead of matching the text.
  */
 import { parseRfc3339, rfc3339Time } from '../formats/go-time.ts'
 import type { ClusterEventKind, Millis } from '../model.ts'
@@ -24,7 +24,7 @@ export const outageMin: Millis = 10_000
 
 const outagePrefix = 'last known leader at '
 
-/** The cause of a `server-outage` event. Agents of older releases show the text as it is. */
+/** The cause of a `server-outage` event. */
 export const outageCause = (start: Millis): string => outagePrefix + rfc3339Time(start)
 
 /** When the outage of a `server-outage` event began, at the earliest. */

@@ -37,7 +37,7 @@ const indent = ' '.repeat(11)
 const widths = { answer: 100 - indent.length, row: 78 - indent.length }
 const rowsMax = 5
 
-/** Empty for a cluster without projects, and for the status of an older agent. Control characters are escaped. */
+/** Empty for a cluster without projects. Control characters are escaped. */
 export function overviewLines(
   { Overview, Time }: Pick<ClusterStatusShape, 'Overview' | 'Time'>,
   { project, marked = (_, text) => text }: OverviewOptions = {},

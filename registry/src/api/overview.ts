@@ -18,7 +18,7 @@ export interface OverviewShape {
   Backups: ServiceBackupShape[]
   /** The running takeovers, the longest first. Absent if there are none. */
   Takeovers?: TakeoverShape[]
-  /** One entry for each project. Absent in answers of former releases. */
+  /** One entry for each project. */
   Projects?: ProjectLineShape[]
 }
 

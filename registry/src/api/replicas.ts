@@ -1,6 +1,6 @@
 /**
  * What a host announces about the containers of its Compose services, so that other hosts can replace one replica with another while
- * this host is unavailable. Older releases ignore these keys of the Meta. Pure.
+ * this host is unavailable. Pure.
  */
 import { type Meta, metaCapacity, textAsMeta, textInMeta } from './meta-text.ts'
 

@@ -211,7 +211,7 @@ export interface MemberShape {
 export interface SelfShape {
   Config: {
     Datacenter: string
-    /** Absent in answers of older agents. */
+    /** Absent in answers of older Consuls. */
     PrimaryDatacenter?: string
     NodeName: string
     NodeID: string
@@ -367,7 +367,7 @@ export interface ClusterEventShape {
   Cause: string
   Count: number
   Since: string
-  /** The accessor of the token that requested the change. Absent from older builds, as are the next two fields. */
+  /** The accessor of the token that requested the change. */
   By?: string
   /** The accessor of the changed token, or the id of the changed policy or role. */
   ACLID?: string
@@ -397,18 +397,18 @@ export interface ClusterStatusShape extends KnownServersShape {
   Summary: string
   /** The problems, worst first. */
   Problems: ClusterProblemShape[]
-  /** Ports that the internet may reach. Absent if there are none, and from older agents. */
+  /** Ports that the internet may reach. Absent if there are none. */
   Warnings?: ClusterProblemShape[]
   /** The hosts, sorted by name, as the services are. */
   Hosts: HostStatusShape[]
   Services: ServiceStatusShape[]
-  /** The multi-host Compose projects; `/v1/rollcall/projects` has their containers. Absent from older agents. */
+  /** The multi-host Compose projects; `/v1/rollcall/projects` has their containers. */
   Projects?: Omit<ProjectShape, 'Services' | 'Notes'>[]
-  /** Sites, the effects of losing each host, and backups. Absent without projects, and from older agents. */
+  /** Sites, the effects of losing each host, and backups. Absent without projects. */
   Overview?: OverviewShape
   /** The latest events, newest first; `/v1/rollcall/events` has all of them, with details. */
   Events: { ID: number; Time: string; Status: StatusWord | ''; Text: string }[]
-  /** Unknown names that programs asked DNS for; `Times` is a lower bound. Absent from older agents. */
+  /** Unknown names that programs asked DNS for; `Times` is a lower bound. */
   MissingNames?: { Name: string; Times: number; Since: string; Nodes: string[]; Text: string }[]
   /** The state of automatic backups; null: this agent makes none. */
   Backup: BackupShape | null
@@ -450,7 +450,6 @@ export type ProblemTopic = 'members' | 'leader' | 'services' | 'docker' | 'host'
 export interface ClusterProblemShape {
   /** An id that stays the same for as long as the problem lasts. */
   ID: string
-  /** Absent in answers of former builds, as are `Node`, `Service` and `Since`. */
   Topic?: ProblemTopic
   /** The host that has the problem; '' unless it concerns a single host. */
   Node?: string
@@ -516,7 +515,7 @@ export interface ServiceStatusShape {
   Critical: number
   /** The number of instances that DNS returns. */
   Answering: number
-  /** The number of passing instances that no check vouches for. Absent from older agents. */
+  /** The number of passing instances that no check vouches for. */
   Unchecked?: number
   /** Names of the hosts with an instance. */
   Hosts: string[]
@@ -534,7 +533,7 @@ export interface ServiceInstancesShape extends KnownServersShape {
   Instances: InstanceStatusShape[]
   /** If there is no such service: similar names that may have been meant. */
   NearNames: string[]
-  /** When there is no such service: its last event with its age, or ''. Absent from older agents. */
+  /** When there is no such service: its last event with its age, or ''. */
   LastEvent?: string
   /** If there is no such service: the service of a multi-host project that has the name, or null. Absent in a cluster without projects. */
   InProject?: { Project: string; Service: ProjectServiceShape } | null
@@ -701,7 +700,7 @@ export interface NamesShape {
 export interface NameClaimsShape {
   /** Null until the agent has the state of a cluster. */
   Scheme: NamingScheme | null
-  /** Whether default checks are on; valid once there is a scheme. Absent in answers of older builds. */
+  /** Whether default checks are on; valid once there is a scheme. */
   DefaultChecks?: boolean
   Claims: NameClaimShape[]
 }

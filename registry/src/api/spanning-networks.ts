@@ -1,7 +1,7 @@
 /**
  * Docker networks that span hosts, which `docker rollcall` creates. Such a network has the same subnet on all its hosts. Each host has a
  * part, a local bridge network whose containers get their addresses from the host's slice of the subnet. A host announces its parts, their
- * containers and its routes in the Meta of its entry. Older releases ignore these keys. Pure.
+ * containers and its routes in the Meta of its entry. Pure.
  */
 import { parseIpv4 } from '../lib/ip.ts'
 import type { NodeName } from '../model.ts'

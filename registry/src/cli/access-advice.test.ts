@@ -72,7 +72,7 @@ describe('advice on refusals', () => {
     matchSnapshot(lines)
   })
 
-  it('name the token and what it lacks where an agent of a former build does not', async () => {
+  it('name the token and what it lacks where the message does not', async () => {
     const lines = await advice('Permission denied', {
       missing: 'key:write:app%2Fa%3Ab',
       environment: { CONSUL_HTTP_TOKEN: 'x' },
@@ -147,7 +147,7 @@ describe('advice on refusals', () => {
   })
 
   it('do not call a token unknown while the agent knows none', async () => {
-    const text = 'No cluster leader: this agent has not reached a server yet, and knows no tokens'
+    const text = 'No cluster leader: this agent has not reached a server yet [no-server]'
     matchSnapshot(await advice(text, { status: 500, self: null }))
   })
 

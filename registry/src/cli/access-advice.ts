@@ -1,6 +1,6 @@
 /**
  * Advice after a refusal by access control: where the token came from, and the rule that it needs. The message names
- * the token and what it lacks; agents of former builds have the latter only in a header, so for them it is said here.
+ * the token and what it lacks; where it does not, as with older Consuls, the advice does.
  */
 import { type Access, type RequiredPermission, type Resource, resources } from '../acl/access.ts'
 import { anonymousAccessor } from '../acl/model.ts'
@@ -91,7 +91,7 @@ const leaderOf = (client: Client) =>
     () => '',
   )
 
-/** Advice for agents of former builds, whose message ends without the reason. */
+/** Advice for a message that ends without the reason. */
 const noServer = 'Check the agent log to see why the agent cannot reach a server.'
 
 const tokenSources = '-token-file, -token or CONSUL_HTTP_TOKEN'

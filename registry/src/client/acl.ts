@@ -33,10 +33,10 @@ export class AclClient {
   }
 
   readonly token = {
-    /** Lists tokens, with secrets if the caller may write ACLs. Older agents and Consuls leave those out. */
+    /** Lists tokens, with secrets if the caller may write ACLs. Older Consuls leave those out. */
     list: (): Promise<AclTokenShape[]> => this.#json('GET', '/v1/acl/tokens'),
     read: (accessor: string): Promise<AclTokenShape> => this.#json('GET', `/v1/acl/token/${escaped(accessor)}`),
-    /** A token with all its policies and roles. Older agents and Consuls answer with the token alone. */
+    /** A token with all its policies and roles. Older Consuls answer with the token alone. */
     expanded: (accessor: string): Promise<AclTokenShape | ExpandedTokenShape> =>
       this.#json('GET', `/v1/acl/token/${escaped(accessor)}`, undefined, { expanded: 'true' }),
     /** The token of this client, or the one with that secret. */
@@ -159,7 +159,7 @@ export class AclClient {
   }
 }
 
-/** Older agents and Consuls refuse the field `TemplatedPolicies`, also an empty one. */
+/** Older Consuls refuse the field `TemplatedPolicies`, also an empty one. */
 function sendable({ TemplatedPolicies, ...rest }: AclGrantsShape): AclGrantsShape {
   return TemplatedPolicies?.length ? { ...rest, TemplatedPolicies } : rest
 }

@@ -148,7 +148,7 @@ export class Client {
   /** Configuration entries and intentions. */
   readonly mesh: MeshClient
 
-  /** The names of the nodes that the agent suspects of having failed. The index is local to the agent. Older agents return 404. */
+  /** The names of the nodes that the agent suspects of having failed. The index is local to the agent. Consul returns 404. */
   suspectedHosts(options: QueryOptions = {}): Promise<ReadResult<string[]>> {
     return this.#read('/v1/rollcall/suspected-hosts', {}, options)
   }
@@ -265,10 +265,10 @@ export class Client {
           seen: hasSeen ? 1 : undefined,
         })
       ).value,
-    /** Replaces this program's notices, for five minutes. @throws UnexpectedAnswer 404 from an older agent */
+    /** Replaces this program's notices, for five minutes. @throws UnexpectedAnswer 404 from Consul */
     tellNotices: (program: string, notices: readonly Notice[]): Promise<void> =>
       this.#put(`/v1/rollcall/notices/${program}`, {}, JSON.stringify(notices.map(noticeShape))),
-    /** Replaces the report of this host's project containers. @throws UnexpectedAnswer 404 from an older agent */
+    /** Replaces the report of this host's project containers. @throws UnexpectedAnswer 404 from Consul */
     reportContainers: (report: ContainerReport): Promise<void> =>
       this.#put('/v1/rollcall/container-report', {}, JSON.stringify(report)),
     containerReport: async (): Promise<ContainerReport> =>

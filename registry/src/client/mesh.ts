@@ -8,7 +8,7 @@ export type IntentionName = { id: string } | { source: string; destination: stri
 
 const intentions = '/v1/connect/intentions'
 const entryPath = (...names: string[]) => `/v1/config/${names.map(encodeURIComponent).join('/')}`
-/** A name that the path cannot carry goes into the query. Older agents then list all entries, or delete nothing and respond with 404. */
+/** A name that the path cannot carry goes into the query. Consul does not support that form. */
 const entryTarget = (kind: string, name: string, cas?: string): [path: string, query: ApiRequest['query']] =>
   fitsInPath(name) ? [entryPath(kind, name), { cas }] : [entryPath(), { id: `${kind}/${name}`, cas }]
 const target = (which: IntentionName): [path: string, query?: ApiRequest['query']] =>

@@ -42,7 +42,7 @@ describe('the certificates of an agent', () => {
     assert.deepEqual(subjects(new AgentTls(none, assert.fail)), [])
   })
 
-  it('may be missing where nothing depends on them, as for agents of 0.1.0, and count once they are there', () => {
+  it('may be missing where nothing depends on them, and count once they are there', () => {
     const warnings: string[] = []
     const { certFile } = config.rpc
     const later = `${certFile}.later`

@@ -159,7 +159,7 @@ export class AgentTls {
         credentialsOf(settings, identity)
         return { settings, identity }
       } catch (error) {
-        // Agents of 0.1.0 started whatever these files were, and so does this one. TLS that is in use is never given up.
+        // Files that nothing depends on do not stop the agent: they may come later. TLS that is in use is never given up.
         const isUsed = verifies || (before !== undefined && !isEmpty(before))
         if (isUsed || !(error instanceof BadRequest)) throw error
         problems.add(error.message)

@@ -8,7 +8,7 @@
  *     fields: whole numbers as LEB128 varints (lengths too), texts as length + UTF-8
  *
  * Compatibility: during an upgrade, members of different releases share a pool. A later release may add kinds of
- * messages, and fields at the end of a message or record; older releases skip them. Existing kinds and fields stay. So
+ * messages, and fields at the end of a message or record; a member skips what it does not know. Existing kinds and fields stay. So
  * nothing may depend on an added kind being understood; the absence of an added field must have a meaning; and because
  * members pass on only what they understand, an added field of news may get lost on the way. Any other change needs a
  * new version number.

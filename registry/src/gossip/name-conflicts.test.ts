@@ -3,9 +3,9 @@ import { assertMentions } from '../../../test/mentions.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
 import { eventsOf, Pool, status, story } from '../../test/gossip/pool.ts'
 import { addressOf, alive, record, Wire } from '../../test/gossip/wire.ts'
-import { assertReleasedWording } from '../../test/released-wording.ts'
 import { BadRequest } from '../errors.ts'
 import { addressText } from '../io/address.ts'
+import { hasCode } from '../lib/message-codes.ts'
 
 describe('names and tags', () => {
   it('a change of tags is an update everywhere', () => {
@@ -68,7 +68,7 @@ describe('names and tags', () => {
     pool.join(twin, c!)
     pool.run(1_000)
     const [taken] = reasons()
-    assertReleasedWording(taken, 'name-taken')
+    assert.ok(hasCode(taken ?? '', 'name-taken'), taken)
     assert.equal(reasons().length, 1, 'the first one says it itself')
     assertMentions(taken, 'm3', addressText(c!.address), addressText(twin.address), '-node')
     matchSnapshot(taken)
@@ -99,7 +99,7 @@ describe('names and tags', () => {
     const [reason] = reasons()
     assert.deepEqual(reasons(), [reason, reason])
     assertMentions(reason, '"m3"', `[duplicate-node-id ${addressText(c!.address)}]`)
-    assertReleasedWording(reason, 'duplicate-node-id')
+    assert.ok(hasCode(reason ?? '', 'duplicate-node-id'), reason)
     matchSnapshot(reason)
     assert.equal(a!.gossip.get('copy'), undefined)
     pool.stop(c!)
@@ -133,7 +133,7 @@ describe('names and tags', () => {
     ] as const
     const { reason, code } = refusalOfCopy(names[0], names[1])
     assertMentions(reason, ...names, `check for a copied data directory ${code}`)
-    assertReleasedWording(reason, 'duplicate-node-id')
+    assert.ok(hasCode(reason ?? '', 'duplicate-node-id'), reason)
   })
 
   it('a refusal that exceeds the limit of a text field arrives with its code', () => {

@@ -1,33 +1,28 @@
 /**
  * Codes for messages that programs act on. Refused joins, RPC errors, HTTP errors and log lines travel as plain text, so the code is
  * part of the text: `[name-taken 10.0.0.1:8301]`. A code never changes, and this build ignores the sentence around it.
- * Agents and scripts of 0.5.0 still act on the wording of refused joins and of `dns-ready`, so those messages keep the words below.
  * The host scripts look for `dns-ready`, `leave-incomplete` and `name-taken`.
  */
 
-/** For each code, the wording of releases up to 0.5.0, which send no codes. The first group is the value of the code. */
-const releasedWording = {
-  'body-required': /depends on its body/,
-  'dns-ready': /^answers DNS/,
-  'duplicate-datacenter': /^two clusters/,
-  'duplicate-node-id': /has the node id of ".*" at (\S+), which lives/,
-  'format-level': /needs? level/,
-  'leave-incomplete': /the leader did not confirm |the tokens of this host stay/,
-  'name-taken': /is taken: (\S+) has it/,
-  'no-server': /has not reached a server yet, and knows no tokens/,
-  'other-datacenter': /^it is of datacenter /,
-  'same-node-id': /the same node id/,
-  'unknown-request': /^unknown request "/,
-} satisfies Record<string, RegExp>
-
-export type MessageCode = keyof typeof releasedWording
+export type MessageCode =
+  | 'body-required'
+  | 'dns-ready'
+  | 'duplicate-datacenter'
+  | 'duplicate-node-id'
+  | 'format-level'
+  | 'leave-incomplete'
+  | 'name-taken'
+  | 'no-server'
+  | 'other-datacenter'
+  | 'same-node-id'
+  | 'unknown-request'
 
 /** The text to append to a message. @param value must not contain spaces */
 export const codeText = (code: MessageCode, value?: string): string => `[${code}${value ? ` ${value}` : ''}]`
 
 /** The value of the code ('' if it has none) and the text that follows. Undefined if the message does not have the code. */
 export function findCode(message: string, code: MessageCode): { value: string; rest: string } | undefined {
-  const found = new RegExp(`\\[${code}(?: (\\S+))?\\]`).exec(message) ?? releasedWording[code].exec(message)
+  const found = new RegExp(`\\[${code}(?: (\\S+))?\\]`).exec(message)
   return found ? { value: found[1] ?? '', rest: message.slice(found.index + found[0].length) } : undefined
 }
 

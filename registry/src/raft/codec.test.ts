@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import * as fc from 'fast-check'
 import { matchSnapshot } from '../../../test/snapshot.ts'
+import { Writer } from './bytes.ts'
 import {
   decodeConfiguration,
   decodeMessage,
@@ -39,15 +40,14 @@ const append = fc
     steps: fc.array(fc.tuple(fc.nat(3), contents)),
     commit: number,
     round,
-    lease: fc.constantFrom({}, { hasShortLease: true as const }),
   })
-  .map(({ previousIndex, previousTerm, steps, commit, round, lease }): Message => {
+  .map(({ previousIndex, previousTerm, steps, commit, round }): Message => {
     let term = previousTerm
     const entries = steps.map(([step, content], at): Entry => {
       term += step
       return { index: previousIndex + 1 + at, term, ...content }
     })
-    return { type: 'append', term, previousIndex, previousTerm, entries, commit, round, ...lease }
+    return { type: 'append', term, previousIndex, previousTerm, entries, commit, round }
   })
 const message: fc.Arbitrary<Message> = fc.oneof(
   append,
@@ -95,10 +95,11 @@ describe('the codec', () => {
     )
   })
 
-  it('reads the round from the reply of an older build, which repeats the bit of the short lease', () => {
-    const fields = { term: 4, success: true, match: 9, refused: 0, hintIndex: 9, hintTerm: 0 }
-    const bytes = encodeMessage('b', { type: 'appendReply', ...fields, round: 2 ** 52 + 37 })
-    assert.deepEqual(decodeMessage(bytes).message, { type: 'appendReply', ...fields, round: 37 })
+  it('marks the round of an append with the bit of the short lease', () => {
+    const append = { type: 'append', term: 4, previousIndex: 9, previousTerm: 4, commit: 9, round: 37 } as const
+    const marked = new Writer(8)
+    marked.number(2 ** 52 + 37)
+    assert.ok(Buffer.from(encodeMessage('a', { ...append, entries: [] })).includes(Buffer.from(marked.done())))
   })
 
   it('brings entries, hard states, configurations and snapshot marks back as they were', async () => {

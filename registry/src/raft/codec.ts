@@ -22,7 +22,7 @@ const messageKinds = ['vote', 'voteReply', 'append', 'appendReply', 'snapshot', 
 const entryKinds: readonly EntryKind[] = ['command', 'configuration', 'empty']
 const entryHeaderLength = 8 + 8 + 1 + 4
 const serverLengthMin = 2 + 2 + 1
-/** `hasShortLease` is this bit of an append's round. Older builds take the bit for a part of the number, and repeat it in their replies. */
+/** Set in the round of every append: a follower of release 0.9.0 holds an early election only if it sees this bit. */
 const shortLeaseBit = 2 ** 52
 
 /** A message to another server, with the sender's id. */
@@ -58,7 +58,7 @@ export function writeMessage(writer: Writer, from: ServerId, message: Message): 
       writer.number(message.previousIndex)
       writer.number(message.previousTerm)
       writer.number(message.commit)
-      writer.number(message.hasShortLease ? message.round + shortLeaseBit : message.round)
+      writer.number(message.round + shortLeaseBit)
       writer.word(message.entries.length)
       for (const entry of message.entries) writeEntry(writer, entry)
       break
@@ -139,26 +139,16 @@ function readFields(reader: Reader, type: Message['type'], term: Term): Message 
       const previousIndex = reader.number('previous index')
       const previousTerm = reader.number('previous term')
       const commit = reader.number('commit')
-      const round = reader.number('round')
+      const round = reader.number('round') % shortLeaseBit
       const entries = readEntries(reader, { previousIndex, previousTerm, term })
-      if (round < shortLeaseBit) return { type, term, previousIndex, previousTerm, entries, commit, round }
-      return {
-        type,
-        term,
-        previousIndex,
-        previousTerm,
-        entries,
-        commit,
-        round: round - shortLeaseBit,
-        hasShortLease: true,
-      }
+      return { type, term, previousIndex, previousTerm, entries, commit, round }
     }
     case 'appendReply':
       return {
         type,
         term,
         success: reader.flag('success'),
-        round: reader.number('round') % shortLeaseBit,
+        round: reader.number('round'),
         match: reader.number('match'),
         refused: reader.number('refused'),
         hintIndex: reader.number('hint index'),

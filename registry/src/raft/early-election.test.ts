@@ -47,20 +47,6 @@ describe('an early election', () => {
     assert.deepEqual(cluster.leaders, ['a', 'b'])
   })
 
-  it('waits for the election timeout under a leader of an older build, whose lease is longer', () => {
-    const cluster = led(['b', 'c'])
-    cluster.tick('a', 100)
-    for (const { to, message } of cluster.drop()) {
-      assert(message.type === 'append')
-      const { hasShortLease: _, ...older } = message
-      cluster.act(to, (raft) => raft.step('a', older, cluster.now))
-    }
-    cluster.crash('a')
-    refuse(cluster, ['b', 'c'])
-    cluster.settle(900)
-    assert.deepEqual([cluster.raft('b').leader, cluster.raft('c').leader], ['a', 'a'])
-  })
-
   it('does not happen when only one follower is refused, even while the leader is silent', () => {
     const cluster = led(['b', 'c'])
     const { term } = cluster.raft('a')

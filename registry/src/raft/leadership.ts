@@ -336,7 +336,6 @@ export class Leadership {
       entries,
       commit,
       round: rounds.current,
-      hasShortLease: true,
     }
   }
 
@@ -363,7 +362,7 @@ export class Leadership {
 
 /**
  * How long a leader relies on a confirmed round: on a LAN, until the next round is confirmed. Followers wait twice as long
- * before an early election, so a build with a longer lease must not send `hasShortLease`.
+ * before an early election, so all servers must agree on this time.
  */
 export function leaseDuration(timing: Pick<LeadershipOptions, 'heartbeatInterval' | 'electionTimeoutMin'>): Millis {
   return Math.min(1.2 * timing.heartbeatInterval, timing.electionTimeoutMin / 2)

@@ -65,8 +65,6 @@ export type Message =
       entries: Entry[]
       commit: Index
       round: number
-      /** The leader's lease lasts `leaseDuration`. Absent: an older build, whose lease lasts half an election timeout. */
-      hasShortLease?: true
     }
   /** `match`: the follower's log equals the leader's up to here, on its disk. Only valid with `success`. */
   | {

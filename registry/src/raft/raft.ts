@@ -93,8 +93,6 @@ export class Raft {
   /** The last other server that was known to lead, and whether it asked for the latest election. Decides nothing. */
   #predecessor: Predecessor | undefined
   #leaderHeardAt: Millis | undefined
-  /** The `hasShortLease` of the leader's latest message. */
-  #leaderHasShortLease = false
   /** When the leader of a term last refused a connection. */
   #connectionRefusal: { term: Term; at: Millis } | undefined
   /** A vote before this time would break a promise given to a leader. */
@@ -106,8 +104,6 @@ export class Raft {
   /** After a stall of this process nothing times out before this, so that the messages that queued up are handled first. */
   #noTimeoutBefore: Millis
   #heartbeatDue = false
-  /** The leader that was asked to step down, and the term in which it does. */
-  #takeover: { from: ServerId; term: Term } | undefined
 
   /** The configurations of the last `configuration` events. */
   #reportedConfigurations: { latest: Configuration; committed: Configuration }
@@ -299,7 +295,7 @@ export class Raft {
   /** The leader has refused a connection and has been silent since, for less than an election timeout. */
   expectsEarlyElection(now: Millis): boolean {
     const refusal = this.#connectionRefusal
-    if (refusal?.term !== this.#term || !this.#leaderHasShortLease || this.#leaderHeardAt === undefined) return false
+    if (refusal?.term !== this.#term || this.#leaderHeardAt === undefined) return false
     const { heartbeatInterval, electionTimeoutMin } = this.#options
     // The leader's last messages use another connection, and may arrive after the refusal.
     return this.#leaderHeardAt < refusal.at + heartbeatInterval && now < this.#leaderHeardAt + electionTimeoutMin
@@ -376,24 +372,6 @@ export class Raft {
    */
   transferLeadership(to: ServerId | undefined, now: Millis): boolean {
     return this.#leadership?.beginTransfer(to, this.configuration, now) ?? false
-  }
-
-  /**
-   * Takes over the leadership, which the leader cannot transfer itself because it runs an older build. That leader alone is asked for
-   * its vote in the next term: so it steps down and has no lease any more, and its answer comes after all entries that it has sent.
-   * Then this server stands for election at once. Returns whether the leader was asked; nothing happens while this server has no entry
-   * of its term.
-   */
-  takeOverLeadership(): boolean {
-    const { lastTerm } = this.#log.entries
-    if (this.#role !== 'follower' || this.#leader === '' || lastTerm !== this.#term) return false
-    if (!isVoter(this.configuration, this.id) || !this.#mayCampaign()) return false
-    const term = this.#term + 1
-    this.#takeover = { from: this.#leader, term }
-    // As if this log were empty, for which no leader votes: a vote could be counted after a crash here, when less is in this log.
-    const message: Message = { type: 'vote', term, pre: false, lastIndex: 0, lastTerm: 0, transfer: true }
-    this.#outbox.send({ to: this.#leader, message })
-    return true
   }
 
   /** Proposals are refused until the other server leads, or has not taken over in time. */
@@ -638,7 +616,6 @@ export class Raft {
   }
 
   #becomeCandidate(now: Millis, transfer: boolean): void {
-    this.#takeover = undefined
     if (transfer) this.#predecessor &&= { ...this.#predecessor, handedOver: true }
     this.#term++
     this.#vote = this.id
@@ -700,11 +677,6 @@ export class Raft {
   }
 
   #onVoteReply(from: ServerId, message: MessageOf<'voteReply'>, now: Millis): void {
-    if (this.#takeover?.from === from && this.#takeover.term === message.term && !message.pre) {
-      this.#takeover = undefined
-      if (this.#leader === '') this.#onTimeoutNow(now)
-      return
-    }
     if (message.pre) {
       if (this.#role !== 'preCandidate') return
       // A grant for an earlier request of this term is as good; one of another term is not.
@@ -747,7 +719,7 @@ export class Raft {
   // --- the log, as a follower
 
   #onAppend(from: ServerId, message: MessageOf<'append'>, now: Millis): void {
-    this.#followLeader(from, now, message.hasShortLease)
+    this.#followLeader(from, now)
     const { round, previousIndex, previousTerm, entries } = message
     const verified = this.#log.merge(previousIndex, previousTerm, entries)
     if (verified === undefined) {
@@ -759,7 +731,7 @@ export class Raft {
     this.#acknowledge(from, message, verified)
   }
 
-  #followLeader(from: ServerId, now: Millis, hasShortLease = false): void {
+  #followLeader(from: ServerId, now: Millis): void {
     assert(this.#role !== 'leader', `${from} claims to lead in term ${this.#term}, and so do we`)
     assert(
       this.#leader === '' || this.#leader === from,
@@ -767,7 +739,6 @@ export class Raft {
     )
     if (this.#role !== 'follower' || this.#leader !== from) this.#becomeFollower(this.#term, from, now)
     this.#leaderHeardAt = now
-    this.#leaderHasShortLease = hasShortLease
     this.#noVoteBefore = now + this.#options.electionTimeoutMin
     this.#electionDeadline = now + this.#electionTimeout()
     this.#advanceElection(now)

@@ -31,7 +31,7 @@ export class ClusterFilter {
   isForeign({ from, address, cluster }: FrameHeader): boolean {
     const { log, raft } = this.#options
     const ours = raft.configuration.cluster
-    if (cluster === undefined || cluster === '' || ours === '' || cluster === ours) return false
+    if (cluster === '' || ours === '' || cluster === ours) return false
     const known = `${from} ${cluster}`
     if (!this.#foreign.has(known)) {
       if (this.#foreign.size >= foreignMax) this.#foreign.clear()

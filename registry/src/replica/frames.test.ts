@@ -38,7 +38,7 @@ describe('frames between replicas', () => {
       const bytes = encodeFrame(header, frame)
       assert.equal(bytes[0], 1)
       assert.deepEqual(decodeFrame(bytes), { header, frame })
-      for (const cluster of ['', undefined]) {
+      for (const cluster of ['', 'another']) {
         assert.deepEqual(decodeFrame(encodeFrame({ ...header, cluster }, frame)).header.cluster, cluster)
       }
     }

@@ -6,8 +6,7 @@
  *
  *   1 · kind 1 · part 1 · to text · from text · address text · cluster text (part 2) · the kind's own bytes
  *
- * `part`: 0, the sender belongs to no cluster; 2, to the named one; 1, to one that is not named, as earlier versions
- * sent it.
+ * `part`: 0, the sender belongs to no cluster; 2, to the named one.
  */
 import { Malformed, Reader, textLength, Writer } from '../raft/bytes.ts'
 import { decodeMessage, messageLength, writeMessage } from '../raft/codec.ts'
@@ -21,8 +20,8 @@ export interface FrameHeader {
   from: ServerId
   /** `host:port` of the sender's rpc channel. */
   address: string
-  /** The sender's cluster; '': it belongs to none, undefined: the frame does not name it. */
-  cluster: string | undefined
+  /** The sender's cluster; '': it belongs to none. */
+  cluster: string
 }
 
 export type SnapshotMessage = Extract<Message, { type: 'snapshot' }>
@@ -42,17 +41,17 @@ const states = ['more', 'done', 'refused'] as const
 
 export function encodeFrame(header: FrameHeader, frame: ReplicaFrame): Uint8Array {
   const { to, from, address, cluster } = header
-  const named = cluster === undefined || cluster === '' ? 0 : textLength(cluster)
+  const named = cluster === '' ? 0 : textLength(cluster)
   const headerLength = 3 + textLength(to) + textLength(from) + textLength(address) + named
   const message = frame.kind === 'chunkReply' ? 0 : messageLength(header.from, frame.message)
   const writer = new Writer(headerLength + fieldsLength(frame) + message)
   writer.byte(replicaFrameByte)
   writer.byte(kinds.indexOf(frame.kind))
-  writer.byte(cluster === undefined ? 1 : cluster === '' ? 0 : 2)
+  writer.byte(cluster === '' ? 0 : 2)
   writer.text(to)
   writer.text(from)
   writer.text(address)
-  if (named > 0) writer.text(cluster as string)
+  if (named > 0) writer.text(cluster)
   switch (frame.kind) {
     case 'message':
       writeMessage(writer, header.from, frame.message)
@@ -97,9 +96,9 @@ export function decodeFrame(bytes: Uint8Array): { header: FrameHeader; frame: Re
   if (first !== replicaFrameByte) throw new Malformed(`frame: expected ${replicaFrameByte}, received ${first}`)
   const kind = kinds[reader.byte('frame kind')]
   const part = reader.byte('part of a cluster')
-  if (part > 2) throw new Malformed(`part of a cluster: expected 0, 1 or 2, received ${part}`)
+  if (part !== 0 && part !== 2) throw new Malformed(`part of a cluster: expected 0 or 2, received ${part}`)
   const [to, from, address] = [reader.text('to'), reader.text('from'), reader.text('address')]
-  const cluster = part === 0 ? '' : part === 1 ? undefined : reader.text('cluster')
+  const cluster = part === 0 ? '' : reader.text('cluster')
   const header: FrameHeader = { to, from, address, cluster }
   return { header, frame: readFrame(reader, kind, header.from) }
 }

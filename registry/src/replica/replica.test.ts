@@ -244,7 +244,7 @@ describe('a replica', () => {
   it('drops malformed frames and frames for another server', async () => {
     const { world, replica, halts } = await cluster(['a', 'b', 'c'])
     const { term } = replica('b').status
-    const header = { to: 'somebody else', from: 'c', address: '10.0.0.3:8300', cluster: undefined }
+    const header = { to: 'somebody else', from: 'c', address: '10.0.0.3:8300', cluster: '' }
     const message = { type: 'timeoutNow', term: 99 } as const
     replica('b').receive(encodeFrame(header, { kind: 'message', message }))
     replica('b').receive(bytes('\x01garbage'))

@@ -319,14 +319,6 @@ export class Replica {
     })
   }
 
-  /** Takes over the leadership from a leader that cannot transfer it. Returns whether the leader was asked to step down. */
-  takeOverLeadership(): boolean {
-    this.#expectRunning()
-    const isAsked = this.#raft.takeOverLeadership()
-    if (isAsked) this.#scheduleTurn()
-    return isAsked
-  }
-
   /**
    * The commit index, after a majority confirmed that this server still led when the call was made.
    * @throws NotLeader, Stopped

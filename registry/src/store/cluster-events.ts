@@ -268,7 +268,7 @@ function shortened(text: string, max: number): string {
   return Buffer.from(`${text.slice(0, isPair ? max - 2 : max - 1)}…`).toString()
 }
 
-/** Each backup changes the Meta of the recovery process. The log stores these events, because older releases at the same level do. */
+/** Each backup changes the Meta of the recovery process. The log stores these events, because all replicas of a level must store the same. */
 function* withoutBackupReports(events: Iterable<ClusterEvent>): Generator<ClusterEvent> {
   for (const event of events) if (event.kind !== 'service-changed' || event.service !== recoveryService) yield event
 }

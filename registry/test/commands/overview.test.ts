@@ -69,11 +69,9 @@ describe('status', () => {
     assert.match(out.slice(3).join('\n'), /^Sites .*\nHost loss +Would not .*\nBackups .*\nLeader: /s)
   })
 
-  it('reports the fault tolerance once, also with the summary of an older agent', async () => {
-    for (const tolerance of [`The cluster ${toleranceText(1)}.`, 'One of the 3 servers may fail.']) {
-      const { out } = await shown({ Summary: `${well.Summary} ${tolerance}` })
-      assert.deepEqual(out, (await shown({})).out)
-    }
+  it('reports the fault tolerance once', async () => {
+    const { out } = await shown({ Summary: `${well.Summary} The cluster ${toleranceText(1)}.` })
+    assert.deepEqual(out, (await shown({})).out)
   })
 
   it('cuts long events on a screen, and not in a pipe', async () => {
@@ -130,7 +128,7 @@ describe('status', () => {
     assert.equal((await shown({ Services: [], ResultsFilteredByACLs: true })).code, 1)
   })
 
-  it('is the answer of the agent with -format=json, and names the upgrade that an older agent needs', async () => {
+  it('is the answer of the agent with -format=json, and says that Consul lacks the command', async () => {
     const { out } = await answered(status, statusAnswer(well), { flags: ['-format=json'] })
     assert.deepEqual(JSON.parse(out.join('')), well)
     await assert.rejects(answered(status, {}), matchSnapshot)

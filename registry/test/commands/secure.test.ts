@@ -21,7 +21,7 @@ async function secureAt(answer: RequestListener, ...words: string[]) {
 }
 
 describe('the command secure', () => {
-  it('says what to do when an agent is of an older release', async () => {
+  it('says that Consul lacks the command', async () => {
     matchOutput(await secureAt((_, response) => response.writeHead(404).end()), 1)
   })
 

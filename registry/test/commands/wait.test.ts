@@ -200,7 +200,7 @@ describe('wait', () => {
     assert.deepEqual([lines, await ended], [['web is running (no health check) on other'], 0])
   })
 
-  it('follows only_passing at an agent of an older release', async () => {
+  it('follows only_passing at an agent of Consul', async () => {
     const Checks = [{ CheckID: 'c', Status: 'warning', ServiceID: 'db', Output: '' }]
     const entries = [{ Node: { Node: 'host2', Address: '10.0.0.2' }, Service: { ID: 'db' }, Checks }]
     const codes = [false, true].map(async (DNSOnlyPassing) => {

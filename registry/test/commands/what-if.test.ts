@@ -62,7 +62,7 @@ describe('what-if', () => {
     }
   })
 
-  it('leaves standard output of maintenance as it is, and does without the list of an older agent', async () => {
+  it('leaves standard output of maintenance as it is, and does without the list at an agent of Consul', async () => {
     const found = await host.json<object>('/v1/rollcall/what-if')
     const filtered = { ...found, ResultsFilteredByACLs: true }
     for (const [answer, lines] of [

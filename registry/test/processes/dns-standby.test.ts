@@ -19,7 +19,6 @@ describe('dns-standby answers for an agent that is being replaced', () => {
   /** @returns a function that asks it for the addresses of a name */
   async function stand(host: Host): Promise<(name: string) => Promise<string[]>> {
     standby = new Process(['dns-standby', `-http-addr=${host.address}:8500`, `-listen=${host.address}:0`])
-    // The upgrade.sh of 0.5.0 waits for the first two words.
     const [, port] = await standby.shows(/^answers DNS .*?:(\d+)\D.*\[dns-ready\]/m)
     return resolverAt(host, Number(port))
   }
@@ -29,7 +28,7 @@ describe('dns-standby answers for an agent that is being replaced', () => {
     return async (name) => (await resolver.resolve4(name)).sort()
   }
 
-  it('with the options of a released agent and the state of its cluster, when that is gone', async () => {
+  it('with the options of an agent and the state of its cluster, when that is gone', async () => {
     const [only] = cluster.hosts as [Host]
     only.bundle = releasedAgent('4f57c02')
     only.start('-server', '-bootstrap', '-domain=corp')

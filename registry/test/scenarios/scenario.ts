@@ -19,7 +19,7 @@
  *   cut a>b …                cuts links in one direction
  *   slow a | save a | fast a    saves wait | the waiting ones finish | saves finish at once
  *   crash a | restart a
- *   propose a x y | read a 1 | lease a | transfer a b | takeover b
+ *   propose a x y | read a 1 | lease a | transfer a b
  *   add a d learner | add a d voter | promote a d | remove a c     sent to the first server
  *   snapshot a [keep]        of a's applied entries; keeps that many entries besides
  *   status [a …]
@@ -142,8 +142,6 @@ function run(cluster: Cluster, words: string[]): string[] {
       return [indexOr(cluster.raft(id).leaseIndex(cluster.now), 'no lease')]
     case 'transfer':
       return [cluster.act(id, (raft) => raft.transferLeadership(more[0], cluster.now)) ? 'begun' : 'refused']
-    case 'takeover':
-      return [cluster.act(id, (raft) => raft.takeOverLeadership()) ? 'begun' : 'refused']
     case 'add':
     case 'promote':
     case 'remove':

@@ -8,7 +8,7 @@ import type { ClusterStatusShape } from '../../src/api/shapes.ts'
 import { clusterStatusSteps } from '../../src/diagnosis/cluster-status.ts'
 import { hostAddress } from '../../src/diagnosis/links.ts'
 import { Random } from '../../src/io/random.ts'
-import { assertReleasedWording } from '../released-wording.ts'
+import { hasCode } from '../../src/lib/message-codes.ts'
 import { Ledger } from './agent-ledger.ts'
 import { openScene, type Scene } from './agent-scene.ts'
 import { Agents, type Place } from './agents.ts'
@@ -152,7 +152,7 @@ describe('a host with another datacenter', () => {
     assert.deepEqual(steps(scene.agents, 's1'), [`silent/${hostAddress('s4')} s4> registry status`])
     const texts = [problems(other, 's4').replaceAll(/10\.0\.0\.\d/g, 'SERVER'), problems(scene.agents, 's1')]
     for (const text of texts) assertMentions(text, '"home"', '[other-datacenter]', '-datacenter=dc1')
-    assertReleasedWording(/Reason: (.*?\])/.exec(texts[0] ?? '')?.[1], 'other-datacenter')
+    assert.ok(hasCode(texts[0] ?? '', 'other-datacenter'), texts[0])
     matchSnapshot(texts)
     await restart('dc1')
     await untilSilent(scene, scene.agents, other)

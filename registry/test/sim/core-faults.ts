@@ -130,8 +130,7 @@ export class CoreFaults implements Watching {
         this.#changeSomeone()
         break
       case 'transfer':
-        if (peer !== leader && peer.up && random.chance(0.5)) peer.raft.takeOverLeadership()
-        else leader?.raft.transferLeadership(random.chance(0.5) ? undefined : random.pick(world.ids), world.now(leader))
+        leader?.raft.transferLeadership(random.chance(0.5) ? undefined : random.pick(world.ids), world.now(leader))
         break
       case 'snapshot':
         world.snapshot(peer)

@@ -277,8 +277,6 @@ export class Nemesis<Machine extends StateMachine> {
       case 'changes':
         return this.#change()
       case 'transfers': {
-        const successor = this.#cluster.running().find(({ name }) => name === victim)
-        if (successor !== undefined && random.chance(0.3)) return successor.replica.takeOverLeadership()
         const to = random.chance(0.5) ? this.#cluster.member(random.pick(names)!).id : undefined
         this.#cluster
           .leader()

@@ -30,7 +30,7 @@ export function catchUpWithLeader(options: CatchUpOptions): AclApi['catchUp'] {
   const { clock, deadlines, waitUntilFresh, lastContact, copyFromPrimary } = options
   let failedAt: Millis = Number.NEGATIVE_INFINITY
   const update = async () => {
-    // A leader of an older release does not know this request.
+    // Without the primary datacenter, the leader's own state is still worth waiting for.
     await copyFromPrimary()?.catch(() => {})
     await waitUntilFresh()
     return true

@@ -86,7 +86,7 @@ export class Logins implements LoginsApi {
 
   async login(request: LoginRequest): Promise<void> {
     const { forward, replication } = this.#options
-    // A leader of an older build has no methods, and would not understand the request.
+    // A login with an unknown method need not reach the leader.
     await this.#currentMethod(request.method)
     const sent = { ...request, cluster: replication.cluster }
     await forward.requestLeader('acl.login', sent, () => this.#loginAsLeader(request))

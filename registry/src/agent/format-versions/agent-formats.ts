@@ -35,7 +35,6 @@ export function agentFormats(members: readonly Member[], { servers }: Pick<Confi
       status,
       server: tags.role === 'consul',
       ...buildOf(tags),
-      ...(tags.witness !== undefined && { knowsWitnesses: true as const }),
     })),
     ...servers
       .filter(({ id }) => !ids.has(id))

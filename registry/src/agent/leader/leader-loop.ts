@@ -380,7 +380,7 @@ export class LeaderLoop {
 
   #nextFormat({ servers }: HealthReport): FormatVersion | undefined {
     const { io, replica, view, access } = this.#options
-    // A removed server may be of an older build.
+    // A removed server may not support the next level.
     if (replica.hasRemovedFollowers) return undefined
     if (access.denies && view.level < aclFormat) this.#formatUpgrade.request()
     return this.#formatUpgrade.due({

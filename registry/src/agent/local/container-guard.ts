@@ -36,13 +36,13 @@ import type { LocalState } from './local-state.ts'
 /** The gossip tag of an agent whose marks are not in the catalog yet. */
 export const unconfirmedTag = 'unconfirmed'
 
-/** The file in the data directory. Former builds neither write nor read it. */
+/** The file in the data directory. */
 const file = 'last-run.json'
 interface LastRun {
   bootId: string
   /** The wall-clock time of the stop. Absent while the agent runs, after a crash, and when it stopped with Docker. */
   stoppedAt?: Millis
-  /** A registrator has said that it has seen the containers. Those of former builds never do. */
+  /** A registrator has said that it has seen the containers. */
   hasRegistrator?: boolean
 }
 
@@ -70,7 +70,7 @@ interface ContainerGuardOptions {
 }
 
 /**
- * `first`: a new data directory, or the first start after an upgrade. `reboot`: containers may have other addresses.
+ * `first`: the data directory has no record of a run. `reboot`: containers may have other addresses.
  * `alone`: they seem to have kept them. `uncertain`: as `alone`, but a registrator has yet to confirm it.
  */
 type StartKind = 'first' | 'alone' | 'uncertain' | 'reboot'

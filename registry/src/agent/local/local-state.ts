@@ -118,7 +118,7 @@ export class LocalState implements LocalApi {
     }
     await local.applyDefinitions(definitions)
     local.#isOpen = true
-    // An older version did not save the synced tags: tags in the catalog may have been changed there, so they stay.
+    // Without a record of the synced tags, the tags in the catalog may have been changed there, so they stay.
     if (local.syncedTags.isNewFile && options.isFresh !== true) {
       for (const service of local.#services.list()) local.syncedTags.record(service)
     }

@@ -15,7 +15,7 @@ type Registered = Pick<ServiceDefinition, 'id' | 'tags' | 'enableTagOverride'>
 export class SyncedTags {
   readonly #synced: Map<ServiceId, readonly string[]>
   readonly #file: WriteBehindFile
-  /** The file did not exist: an older version ran before, or none. */
+  /** The file did not exist, so nothing is known about tags that were synced before. */
   readonly isNewFile: boolean
 
   private constructor(io: Pick<Io, 'clock' | 'disk' | 'log'>, synced: Map<ServiceId, readonly string[]> | undefined) {

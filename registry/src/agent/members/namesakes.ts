@@ -1,6 +1,6 @@
 /**
  * Two clusters with one datacenter name, often the default. In one WAN pool, requests for that name would go to either. Servers have the
- * beginning of their cluster's id in the tag `cluster` there; those of older builds, and those without a cluster yet, have none.
+ * beginning of their cluster's id in the tag `cluster` there; those without a cluster yet have none.
  */
 import { codeText } from '../../lib/message-codes.ts'
 import type { Member } from '../../model.ts'

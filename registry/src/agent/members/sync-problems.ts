@@ -1,7 +1,7 @@
 /**
  * An agent that is alive in gossip but cannot write cannot report on its services. Only that agent knows it, so it sets
  * the gossip tag `sync`. The leader then gives its node a critical check, which takes its instances out of DNS.
- * Anti-entropy removes that check like any row that the agent does not have. Older builds set no tag, and get no check.
+ * Anti-entropy removes that check like any row that the agent does not have.
  */
 import { type CheckResult, isLive, type Member, type Millis } from '../../model.ts'
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { matchSnapshot } from '../../../../test/snapshot.ts'
 import { containerUsage, resourceSample } from '../../../test/resource-samples.ts'
 import { sampleLease } from '../../api/resources.ts'
-import { BadRequest, Unanswered } from '../../errors.ts'
+import { Unanswered } from '../../errors.ts'
 import type { Member } from '../../model.ts'
 import { parseSample } from './parse-sample.ts'
 import { Resources } from './resources.ts'
@@ -57,7 +57,6 @@ describe("another host's resources", () => {
   }
 
   it('are missing for a stated reason', async () => {
-    assert.equal(await withPeer(() => Promise.reject(new BadRequest('unknown request'))).of('b'), 'older')
     assert.equal(await withPeer(() => Promise.reject(new Unanswered('timeout'))).of('b'), 'unreachable')
     assert.equal(await withPeer(assert.fail, { status: 'failed' }).of('b'), 'unreachable')
     assert.equal(await withPeer(assert.fail, { tags: { role: 'node' } }).of('b'), 'client')

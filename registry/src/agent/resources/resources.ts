@@ -3,7 +3,6 @@
  * so an idle cluster sends nothing. Only servers listen for requests.
  */
 import type { HostResources, ResourceSample } from '../../api/resources.ts'
-import { BadRequest } from '../../errors.ts'
 import type { Clock } from '../../io/io.ts'
 import type { Member, Millis, NodeName } from '../../model.ts'
 import type { RpcChannel } from '../rpc/rpc-channel.ts'
@@ -15,7 +14,6 @@ import { SampleHistory } from './sample-history.ts'
 export const resourceGaps = {
   unsampled: 'its agent receives no samples from a starter container, which scripts/join.sh installs',
   unreachable: 'its agent does not respond',
-  older: 'the host runs an older release of Rollcall. Upgrade the host with scripts/join.sh',
   client: 'the host is not a server. Only its own agent can show its samples',
   unknown: 'no agent has that name, or the token cannot read the node',
 } as const
@@ -70,7 +68,7 @@ export class Resources implements ResourcesApi {
       answer: rpc
         .request(server.rpcAddress, 'resources', {}, requestTimeout)
         .then((reply): ResourceAnswer => (reply === null ? 'unsampled' : parseHostResources(reply)))
-        .catch((error): ResourceAnswer => (error instanceof BadRequest ? 'older' : 'unreachable')),
+        .catch((): ResourceAnswer => 'unreachable'),
     }
     this.#requests.set(node, request)
     return request.answer

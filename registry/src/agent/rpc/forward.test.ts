@@ -399,7 +399,7 @@ describe('forwarding', () => {
   })
 
   it('says that the leader is to be upgraded when its build does not know a request', async () => {
-    const ask = () => Promise.reject(new BadRequest('unknown request "transferLeadership"; is this agent older?'))
+    const ask = () => Promise.reject(new BadRequest('unknown request "transferLeadership" [unknown-request]'))
     const { forward } = trial({ ask })
     await assert.rejects(
       forward.requestLeader('transferLeadership', {}, async () => {}),

@@ -263,7 +263,7 @@ export class Forward {
     return this.proposeAsLeader(encodeCommand(dated(command, io.clock.wall()), undefined, store.level))
   }
 
-  /** As the leader: `proposeAsLeader` for another agent, which may be of an older build. */
+  /** As the leader: `proposeAsLeader` for another agent. */
   async proposeForwarded({ data, tokenKey = '' }: Omit<WriteRequest, 'cluster'>): Promise<WriteReply> {
     const { index, result } = await this.proposeAsLeader(data, { tokenKey })
     return { index, result: writtenResult(result, this.#options.store.level) }
@@ -373,9 +373,7 @@ export class Forward {
     if (!(error instanceof BadRequest && hasCode(error.message, 'unknown-request'))) throw error
     const { leaderAddress } = this.#options.replication
     const where = leaderAddress === undefined ? '' : ` at ${addressText(leaderAddress)}`
-    throw new Refused(
-      `the leader${where} runs an older release that does not support this operation; upgrade the leader first`,
-    )
+    throw new Refused(`the leader${where} does not support this operation; upgrade the leader first`)
   }
 
   #request(method: string, request: unknown, timeout: Millis = attemptTimeout): Promise<unknown> {

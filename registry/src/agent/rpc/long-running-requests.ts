@@ -171,7 +171,7 @@ export class LongRunningRequests {
     const method = this.#methods.get(start.method)
     if (method === undefined)
       throw new BadRequest(
-        `unknown request "${start.method}"; the agent may run an older release ${codeText('unknown-request')}`,
+        `unknown request "${start.method}"; the agent may run another version ${codeText('unknown-request')}`,
       )
     if (this.#running.size >= runningMax)
       throw new Busy(`this agent is already handling ${runningMax} forwarded requests`)

@@ -1,6 +1,6 @@
 import { BadRequest } from '../../errors.ts'
 
-/** The required fields of `T`. Older agents do not send the optional ones. */
+/** The required fields of `T`. */
 type RequiredFields<T> = { [Name in keyof T as object extends Pick<T, Name> ? never : Name]: unknown }
 
 /** Checks that the body of a request from another agent has these fields, of these types. @throws BadRequest */

@@ -251,7 +251,7 @@ export class RpcChannel {
       const serve = this.#methods.get(String(method))
       if (serve === undefined)
         throw new errors.BadRequest(
-          `unknown request "${String(method)}"; the agent may run an older release ${codeText('unknown-request')}`,
+          `unknown request "${String(method)}"; the agent may run another version ${codeText('unknown-request')}`,
         )
       const value = await serve(argument, proof)
       result = value instanceof PackedReply ? value : [null, value]

@@ -101,7 +101,7 @@ export class ClusterMerge {
     return contents && `holds ${contents}`
   }
 
-  /** Whether these servers have a leader: without one they could not add this server. An older build answers as the leader. */
+  /** Whether these servers have a leader: without one they could not add this server. One may have been elected since their status. */
   async #hasLeader(servers: readonly ForeignServer[]): Promise<boolean> {
     const { rpc } = this.#options
     if (servers.some(({ status }) => status.hasLeader)) return true

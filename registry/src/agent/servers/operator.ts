@@ -36,8 +36,8 @@ interface TransferRequest {
   cluster: string
   /** The new leader; '': the most up-to-date voter. */
   to: NodeId
-  /** The leader at the first attempt; older builds send none. */
-  from?: NodeId
+  /** The leader at the first attempt; '' if none was known. */
+  from: NodeId
 }
 
 interface OperatorOptions {
@@ -180,7 +180,7 @@ export class Operator implements OperatorApi {
     await this.#lead(() => this.#options.leaderLoop?.remove(id))
   }
 
-  async #transfer({ to, from = '' }: TransferRequest): Promise<void> {
+  async #transfer({ to, from }: TransferRequest): Promise<void> {
     await this.#lead(async (replica) => {
       // The sender repeats the request when a reply is lost, and when it sees the leader change.
       const { leader } = replica.status

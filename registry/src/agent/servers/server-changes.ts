@@ -32,7 +32,7 @@ export interface ServerStatus {
   applied: Index
   /** The server's cluster; '' while it belongs to none. */
   cluster: string
-  /** The server has just heard from a leader of its cluster. Older builds send neither this nor `mergeable`. */
+  /** The server has just heard from a leader of its cluster. */
   hasLeader?: boolean
   /** The server is alone in its cluster and would abandon it for ours (`cluster-merge.ts`). */
   mergeable?: boolean

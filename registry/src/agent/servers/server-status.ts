@@ -12,8 +12,8 @@ import type { ServerStatus } from './server-changes.ts'
 
 export interface StatusReply extends ServerStatus {
   id: NodeId
-  /** The server's wall-clock time. Absent in replies of older builds. */
-  wall?: Millis
+  /** The server's wall-clock time. */
+  wall: Millis
 }
 
 /** The leader's duties wait this long for a server that does not answer. */

@@ -2,7 +2,7 @@
  * Finds the servers that have stopped taking part in Raft's heartbeats, for `members/suspected-hosts.ts`.
  *
  * - The leader watches all other servers. It reports the silent servers to its followers when the list changes, and repeats the
- *   report while the list is not empty. Older agents reject the request as unknown, and log nothing.
+ *   report while the list is not empty.
  * - A follower watches its leader, and believes the leader's last report for a limited time.
  * - Observers get the list of the server that they replicate from, with each poll (`rpc/replication-feed.ts`).
  *

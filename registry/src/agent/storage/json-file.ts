@@ -2,10 +2,10 @@
  * Small JSON files in the data directory. They are replaced atomically, and durable when the promise resolves. Each has a checksum,
  * because a flipped bit may give another port or node id and still be valid JSON. A file edited by hand may be without one.
  *
- * A file is `{ checksum, document }`, which is format 1. One that older builds must not read has a `format` as well, and its
- * checksum is that of `[format, document]`: release 0.1.0 does not look at the format, but refuses the checksum.
+ * A file is `{ checksum, document }`, which is format 1. A file of a higher format has a `format` as well, and its
+ * checksum is that of `[format, document]`.
  *
- * A secret may be stored beside the document, with a checksum of its own. Builds that do not know of it read the document alone.
+ * A secret may be stored beside the document, with a checksum of its own.
  */
 import { crc32 } from 'node:zlib'
 import { Corrupt, TooNew } from '../../errors.ts'

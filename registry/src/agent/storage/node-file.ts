@@ -45,7 +45,7 @@ class OpenNodeFile {
   id: NodeId
   /** `host:port` of LAN members, and last of this agent itself. */
   members: string[]
-  /** On a server: the other LAN members, also failed ones. An older build drops them. */
+  /** On a server: the other LAN members, also failed ones. */
   hosts: readonly KnownHost[]
   /** Servers of other datacenters. */
   wan: WanAddress[]
@@ -177,7 +177,6 @@ class OpenNodeFile {
       voters: this.voters,
       former: this.damagedId,
       build: this.build,
-      // An older build drops this field, and so goes on with the log.
       abandoned: this.isLogAbandoned || undefined,
     })
   }

@@ -6,7 +6,7 @@ advice on refusals add to the message where the token is from and the rule that 
 advice on refusals suggest no rule for all names where the one name is kept back:
   - - The request used the agent's default token ("web"). Provide a different token with -token-file, -token or CONSUL_HTTP_TOKEN.
     - To find the name, look for "Request refused" in the agent log.
-advice on refusals name the token and what it lacks where an agent of a former build does not:
+advice on refusals name the token and what it lacks where the message does not:
   - - The token from CONSUL_HTTP_TOKEN (4be5, "web") lacks key:write on "app/a:b".
     - 'To allow the request, add this rule to a policy of the token (and remove any deny rule for the same name): key "app/a:b" { policy = "write" }'
 advice on refusals name the source of the token that counted:

@@ -87,7 +87,7 @@ interface BashRequest {
   isListed: boolean
 }
 
-/** Also serves `complete -C`, which start-up files of release 0.4.0 and before have: bash passes the same arguments. */
+/** Also serves `complete -C` in a user's start-up file: bash passes the same arguments. */
 export function bashWord(
   { value, name }: Candidate,
   { raw, quote }: TypedLine,

@@ -1,7 +1,5 @@
-/** `default-checks`: whether registrators check the TCP ports of containers that have no check. */
-import { UnexpectedAnswer } from '../../client/client.ts'
-import { hasCode } from '../../lib/message-codes.ts'
 import { defineCommand, WrongUsage } from '../command.ts'
+import { rollcallOnly } from './shared/rollcall-only.ts'
 
 export const defaultChecks = defineCommand({
   usage: 'default-checks [options] [on|off]',
@@ -17,21 +15,12 @@ current setting. All registrators apply a change within seconds.
   async run({ client, args, out }) {
     const word = args.join(' ').toLowerCase()
     if (!['', 'on', 'off'].includes(word)) throw new WrongUsage(`expected on or off, received "${args.join(' ')}"`)
-    try {
-      if (word !== '') await client.operator.setDefaultChecks(word === 'on')
-      out(
-        (await client.operator.hasDefaultChecks())
-          ? "Default checks are on: if a container's TCP port stops accepting connections, it is removed from DNS."
-          : 'Default checks are off: a container without a health check remains in DNS while it is running.',
-      )
-      return 0
-    } catch (error) {
-      if (!(error instanceof UnexpectedAnswer)) throw error
-      if (hasCode(error.text, 'format-level')) throw new Error(error.text, { cause: error })
-      if (error.status !== 404) throw error
-      throw new Error('the agent runs an older release that does not support default checks; upgrade the agent', {
-        cause: error,
-      })
-    }
+    if (word !== '') await rollcallOnly(client.operator.setDefaultChecks(word === 'on'))
+    out(
+      (await rollcallOnly(client.operator.hasDefaultChecks()))
+        ? "Default checks are on: if a container's TCP port stops accepting connections, it is removed from DNS."
+        : 'Default checks are off: a container without a health check remains in DNS while it is running.',
+    )
+    return 0
   },
 })

@@ -18,8 +18,8 @@ import { columns, defineCommand } from '../command.ts'
 import { askDns, dnsServerOf } from '../dns-exchange.ts'
 import { type FormatInvocation, formatFlag, printedAsJson } from '../format-flag.ts'
 import { missingServiceLines } from './shared/missing-service.ts'
+import { rollcallOnly } from './shared/rollcall-only.ts'
 import { abandonedText, doubtfulHosts, reasonedInstance } from './shared/service-entries.ts'
-import { upgradeAdvice } from './shared/upgrade-advice.ts'
 
 export const dns = defineCommand({
   usage: 'dns [options] [NAME [TYPE]]',
@@ -88,9 +88,7 @@ Without a name, lists the names that failed to resolve on any host in the last h
 
 async function listMissingNames(call: FormatInvocation): Promise<number> {
   const { client, out, err, calledAs } = call
-  const { MissingNames: names, ResultsFilteredByACLs } = await upgradeAdvice(client.operator.status())
-  if (names === undefined)
-    throw new Error('the agent runs an older release that does not track failed lookups; upgrade the agent')
+  const { MissingNames: names = [], ResultsFilteredByACLs } = await rollcallOnly(client.operator.status())
   if (printedAsJson(call, names)) return 0
   for (const { Name, Text } of names) out(`${Name}: ${Text}`)
   const readable = ResultsFilteredByACLs ? ' visible to your token' : ''
@@ -104,7 +102,7 @@ async function listMissingNames(call: FormatInvocation): Promise<number> {
 /** NODATA: the name exists, without records of that type. */
 const isEmpty = ({ rcode, answers }: Message) => rcode === rcodes.NOERROR && answers.length === 0
 
-/** Consul and older agents do not have the endpoint, and suspect no host. */
+/** Consul does not have the endpoint, and suspects no host. */
 async function suspectedHostsOf(client: Client): Promise<Set<string>> {
   try {
     return new Set((await client.suspectedHosts()).value)
@@ -195,7 +193,7 @@ async function missingNotes(
   { service, datacenter }: Subject & { kind: 'service' },
   domain: string,
 ): Promise<string[]> {
-  // Consul and older agents do not have the endpoint, and the answer of DNS is worth showing without it.
+  // Consul does not have the endpoint, and the answer of DNS is worth showing without it.
   const found = datacenter === undefined ? await client.operator.instances(service).catch(() => undefined) : undefined
   if (found?.ResultsFilteredByACLs) return [found.Headline]
   const near = thereAre((found?.NearNames ?? []).map((each) => `${each}.service.${domain}`))

@@ -4,7 +4,7 @@ import { consulServiceId } from '../../model.ts'
 import { columns, defineCommand } from '../command.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
 import { leaderlessCause } from '../known-servers.ts'
-import { upgradeAdvice } from './shared/upgrade-advice.ts'
+import { rollcallOnly } from './shared/rollcall-only.ts'
 
 export const leader = defineCommand({
   usage: 'leader [options]',
@@ -17,7 +17,7 @@ export const leader = defineCommand({
   async run(call) {
     const { client, out, err } = call
     // The answer about any service begins with the servers. The status describes the whole cluster, which may be large.
-    const found = await upgradeAdvice(client.operator.instances(consulServiceId))
+    const found = await rollcallOnly(client.operator.instances(consulServiceId))
     const exitCode = found.Leader === null ? 1 : 0
     if (printedAsJson(call, found.Leader)) return exitCode
     if (found.Leader === null) {

@@ -120,7 +120,7 @@ async function maintain(call: InvocationWith<[typeof reasonFlag]>, enable: boole
   return 0
 }
 
-/** Prints the effect on services to stderr: scripts read stdout. Vote and locks stay. Older agents do not tell. */
+/** Prints the effect on services to stderr: scripts read stdout. Vote and locks stay. Consul does not tell. */
 async function reportLostServices({ client, err, style }: Invocation): Promise<void> {
   const found = await client.operator.whatIf().catch(() => undefined)
   if (found === undefined || found.ResultsFilteredByACLs) return

@@ -1,10 +1,9 @@
 /** `names`: how the cluster names the services of containers, and the steps from names of images to names of projects. */
 import { isNamingScheme, type NamingScheme } from '../../api/container-meta.ts'
 import type { NamesShape } from '../../api/shapes.ts'
-import { UnexpectedAnswer } from '../../client/client.ts'
-import { hasCode } from '../../lib/message-codes.ts'
 import { columns, defineCommand, WrongUsage } from '../command.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
+import { rollcallOnly } from './shared/rollcall-only.ts'
 
 export const names = defineCommand({
   usage: 'names [options] [image|both|project]',
@@ -28,18 +27,10 @@ also lists the applications that still look up the old names.
     if (args.length > 1 || (scheme !== undefined && !isNamingScheme(scheme))) {
       throw new WrongUsage(`expected image, both or project, received "${args.join(' ')}"`)
     }
-    try {
-      if (scheme !== undefined) await client.operator.setNaming(scheme)
-      const shown = await client.operator.names()
-      if (!printedAsJson(call, shown)) for (const line of lines(shown, scheme !== undefined)) out(line)
-      return 0
-    } catch (error) {
-      if (error instanceof UnexpectedAnswer && hasCode(error.text, 'format-level'))
-        throw new Error(error.text, { cause: error })
-      if (!(error instanceof UnexpectedAnswer && error.status === 404)) throw error
-      const message = 'the agent runs an older release that only names containers after their images; upgrade the agent'
-      throw new Error(message, { cause: error })
-    }
+    if (scheme !== undefined) await rollcallOnly(client.operator.setNaming(scheme))
+    const shown = await rollcallOnly(client.operator.names())
+    if (!printedAsJson(call, shown)) for (const line of lines(shown, scheme !== undefined)) out(line)
+    return 0
   },
 })
 

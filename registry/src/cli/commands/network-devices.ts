@@ -12,7 +12,7 @@ import { shellWord } from '../../lib/shell-word.ts'
 import { defineCommand, type Invocation, tooManyArguments, WrongUsage } from '../command.ts'
 import { containerAdvice } from '../container-advice.ts'
 import { type NetworkListing, readNetwork } from './shared/network-listing.ts'
-import { upgradeAdvice } from './shared/upgrade-advice.ts'
+import { rollcallOnly } from './shared/rollcall-only.ts'
 
 /** Fits relayed paths and mobile networks. */
 const deviceMtu = 1280
@@ -60,9 +60,7 @@ configuration again. Requires the permission operator:write.
     const endpoint = endpointOf(host, given)
     checkEntry(host, endpoint)
     const { publicKey, privateKey } = newKeyPair()
-    const device = await upgradeAdvice(client.network.addDevice(name, { PublicKey: publicKey, Host: host.name })).catch(
-      throwRefusal,
-    )
+    const device = await client.network.addDevice(name, { PublicKey: publicKey, Host: host.name }).catch(throwRefusal)
     const text = configuration(privateKey, device, host, endpoint)
     if (file === undefined) call.outRaw(text)
     else await saveConfiguration(call, name, file, text)
@@ -89,7 +87,7 @@ operator:write.
   flags: [],
   async run(call) {
     const name = deviceName(call)
-    if (!(await upgradeAdvice(call.client.network.removeDevice(name)))) {
+    if (!(await rollcallOnly(call.client.network.removeDevice(name)))) {
       throw new Error(`there is no device "${name}"; run "registry network" to list the devices`)
     }
     call.out(`Removed the device ${name}.`)
@@ -132,7 +130,7 @@ function parseGivenEndpoint(text: string): GivenEndpoint {
 function chooseHost({ hosts, entries, status }: NetworkListing, wanted: string | undefined): NetworkHost {
   if (hosts.length === 0) {
     throw new Error(
-      status?.ResultsFilteredByACLs
+      status.ResultsFilteredByACLs
         ? 'the token may not read the hosts of the private network; set CONSUL_HTTP_TOKEN to the management token, or to a token with operator:write that may read nodes and services'
         : 'no host is on a private network; to create the network, run "scripts/join.sh --secure --network" on each host',
     )

@@ -61,9 +61,9 @@ Exits with status 2 if a tunnel is down or the cluster has no leader.
     // Without a leader, the catalog has only the result from before the failure.
     const ownChecks = leaderless === undefined ? undefined : await localChecks(client)
     for (const { Node, Checks: stored } of hosts) {
-      const isOwn = Node.Node === status?.Agent
+      const isOwn = Node.Node === status.Agent
       const Checks = (isOwn && ownChecks) || stored
-      const isSilent = status?.Hosts.some(({ Name, Health }) => Name === Node.Node && Health === silent.word)
+      const isSilent = status.Hosts.some(({ Name, Health }) => Name === Node.Node && Health === silent.word)
       const isStale = !isOwn && (leaderless !== undefined || isSilent)
       out(['', `${Node.Node}${isStale ? ' (last report, which may be out of date)' : ''}:`])
       const reported = Checks.filter(({ ServiceID, Status }) => ServiceID !== '' || Status !== 'passing')
@@ -111,7 +111,7 @@ const subnetRows = (entries: readonly ServiceEntryShape[]): string[][] => [
 const localChecks = async (client: Client) =>
   Object.values((await client.agent.checks()).value).filter(({ ServiceName }) => ServiceName === privateNetworkService)
 
-const ownHost = ({ hosts, status }: NetworkListing) => hosts.find(({ name }) => name === status?.Agent)
+const ownHost = ({ hosts, status }: NetworkListing) => hosts.find(({ name }) => name === status.Agent)
 
 async function pathRows(client: Client, state: NetworkListing): Promise<string[][]> {
   const voters = (await client.status.peers()).value.map((address) => parseAddress(address).host)
@@ -130,9 +130,9 @@ async function pathRows(client: Client, state: NetworkListing): Promise<string[]
 }
 
 function deviceRows({ devices, hosts, status }: NetworkListing): string[][] {
-  const now = status === undefined ? Date.now() : Date.parse(status.Time)
-  const lost = status?.Hosts.filter(({ Health }) => Health === silent.word).map(({ Name }) => Name)
-  const running = hosts.filter(({ name }) => !lost?.includes(name))
+  const now = Date.parse(status.Time)
+  const lost = status.Hosts.filter(({ Health }) => Health === silent.word).map(({ Name }) => Name)
+  const running = hosts.filter(({ name }) => !lost.includes(name))
   const rows = devices.map((device) => [
     device.Name,
     device.Address,

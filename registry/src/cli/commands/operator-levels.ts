@@ -1,10 +1,10 @@
 /** `operator levels`: the level of the cluster's formats, the builds of its agents, and what keeps it from a higher level. */
 import type { LevelsShape } from '../../api/shapes.ts'
-import { type Client, UnexpectedAnswer } from '../../client/client.ts'
 import { datacenterFlag } from '../../client/node/connection-flags.ts'
 import { booleanFlag } from '../../formats/typed-flags.ts'
 import { columns, defineCommand } from '../command.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
+import { rollcallOnly } from './shared/rollcall-only.ts'
 
 export const levels = defineCommand({
   usage: 'operator levels [options]',
@@ -24,25 +24,13 @@ immediately, which makes a rollback impossible:
   ],
   async run(call) {
     const { client, flags, out } = call
-    const status = await levelsOf(client, flags.raise)
+    if (flags.raise) await rollcallOnly(client.operator.raiseLevel())
+    const status = await rollcallOnly(client.operator.levels())
     if (printedAsJson(call, status)) return 0
     for (const line of lines(status)) out(line)
     return 0
   },
 })
-
-async function levelsOf(client: Client, raise: boolean): Promise<LevelsShape> {
-  try {
-    if (raise) await client.operator.raiseLevel()
-    return await client.operator.levels()
-  } catch (error) {
-    if (!(error instanceof UnexpectedAnswer && error.status === 404)) throw error
-    const advice = 'use -http-addr or CONSUL_HTTP_ADDR to query an upgraded agent'
-    throw new Error(`the agent runs release 0.1.0, which does not report data format levels; ${advice}`, {
-      cause: error,
-    })
-  }
-}
 
 function lines({ Level: FormatVersion, NewestLevel, Obstacles, Agents }: LevelsShape): string[] {
   const rows = Agents.map((agent) => [agent.Name, agent.Status, agent.Build || 'unknown', String(agent.Level)])

@@ -15,8 +15,8 @@ import { formatFlag, printedAsJson } from '../format-flag.ts'
 import { localTime, zone } from './shared/local-time.ts'
 import { problemLines } from './shared/problem-lines.ts'
 import { markedStatus, projectTable } from './shared/project-table.ts'
+import { rollcallOnly } from './shared/rollcall-only.ts'
 import { namedColumns } from './shared/service-table.ts'
-import { upgradeAdvice } from './shared/upgrade-advice.ts'
 
 const width = 78
 const deploymentsMax = 5
@@ -35,7 +35,7 @@ Exits with status 1 if there is no project with that name. To check for problems
   async run(call) {
     const { client, args, out, err, style } = call
     if (args.length > 1) throw new WrongUsage(`Too many arguments: expected one project name, received ${args.length}`)
-    const { value: all } = await upgradeAdvice(client.operator.projects())
+    const { value: all } = await rollcallOnly(client.operator.projects())
     const [name] = args
     if (name === undefined) {
       if (printedAsJson(call, all)) return 0

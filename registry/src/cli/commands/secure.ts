@@ -9,6 +9,7 @@ import type { Millis } from '../../model.ts'
 import { aclFormat } from '../../store/acl/acl-commands.ts'
 import { securityStages } from '../../store/cluster-security.ts'
 import { columns, defineCommand, type Invocation } from '../command.ts'
+import { rollcallOnly } from './shared/rollcall-only.ts'
 
 const pollInterval: Millis = 300
 /** After this time in one stage, say what it waits for: stages take a second or two. */
@@ -36,12 +37,7 @@ Securing a cluster cannot be undone. On Docker hosts, run scripts/join.sh --secu
   async run(call) {
     const { client, flags, out } = call
     const target = flags['require-tokens'] ? securityStages.deny : securityStages.tokens
-    const before = await patiently(() => client.security.status()).catch((error: Error) => {
-      if (!(error instanceof UnexpectedAnswer) || error.status !== 404) throw error
-      throw new Error(
-        'this agent, or the server that it forwards requests to, runs an older release; upgrade all agents first',
-      )
-    })
+    const before = await rollcallOnly(patiently(() => client.security.status()))
     if (target === securityStages.deny && before.Stage < securityStages.tokens) {
       throw new Error(
         '-require-tokens would lock out every client, because no tokens exist yet. Run "registry secure" first, or scripts/join.sh --secure on Docker hosts',

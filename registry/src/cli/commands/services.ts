@@ -11,8 +11,8 @@ import { defineCommand, type Invocation, tooManyArguments } from '../command.ts'
 import { type FormatInvocation, formatFlag, printedAsJson } from '../format-flag.ts'
 import { leaderlessNote, sinceText } from '../known-servers.ts'
 import { missingServiceLines } from './shared/missing-service.ts'
+import { rollcallOnly } from './shared/rollcall-only.ts'
 import { namedColumns, serviceTable, tones, uncheckedLines } from './shared/service-table.ts'
-import { upgradeAdvice } from './shared/upgrade-advice.ts'
 
 export const services = defineCommand({
   usage: 'services [options] [NAME | SEARCH...]',
@@ -49,7 +49,7 @@ const isSearch = (word: string) => /[:|]/.test(word)
 
 async function all(call: FormatInvocation, search: readonly string[] = []): Promise<number> {
   const { client, out, err, style } = call
-  const found = await upgradeAdvice(client.operator.status())
+  const found = await rollcallOnly(client.operator.status())
   const names = await matchingNames(client, search)
   const shown = found.Services.filter(({ Name }) => names?.has(Name) ?? true)
   const exitCode = names !== undefined && shown.length === 0 ? 2 : 0
@@ -79,7 +79,7 @@ async function matchingNames({ catalog }: Client, search: readonly string[]): Pr
 
 async function one(call: FormatInvocation, name: string): Promise<number> {
   const { client, out, err, style } = call
-  const found = await upgradeAdvice(client.operator.instances(name))
+  const found = await rollcallOnly(client.operator.instances(name))
   if (found.Instances.length === 0 && ['list', 'ls'].includes(name)) return all(call)
   if (found.Instances.length === 0 && isSearch(name)) return all(call, [name])
   const exitCode = found.Instances.length === 0 ? 2 : 0

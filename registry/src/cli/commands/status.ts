@@ -22,9 +22,9 @@ import { formatFlag, printedAsJson } from '../format-flag.ts'
 import { absence, failureTolerance, leaderlessNote } from '../known-servers.ts'
 import { unservedReason, unservedTitle } from '../unserved-agent.ts'
 import { problemLines } from './shared/problem-lines.ts'
-import { markedStatus, projectTable } from './shared/project-table.ts'
+import { markedStatus } from './shared/project-table.ts'
+import { rollcallOnly } from './shared/rollcall-only.ts'
 import { namedColumns, serviceTable, tones } from './shared/service-table.ts'
-import { upgradeAdvice } from './shared/upgrade-advice.ts'
 
 /** Up to this many hosts or services are all listed. */
 const allMax = { hosts: 12, projects: 20, services: 15 }
@@ -34,9 +34,9 @@ const width = 78
 const eventsMin = 2
 const blankLine = 1
 
-/** The summary without its sentence about fault tolerance, which `serverLines` repeats. The pattern is for agents up to 0.5.0. */
+/** The summary without its sentence about fault tolerance, which `serverLines` repeats. */
 const shortSummary = ({ Summary, Servers }: ClusterStatusShape): string =>
-  Summary.replace(` ${toleranceSentence(Servers.Spare)}`, '').replace(/ \w+ of the \d+ servers may fail\./, '')
+  Summary.replace(` ${toleranceSentence(Servers.Spare)}`, '')
 
 export const status = defineCommand({
   usage: 'status [options]',
@@ -53,7 +53,7 @@ Single points of failure, data without backups, and warnings about ports on a pu
   flags: [datacenterFlag, formatFlag],
   async run(call) {
     const { client, out, err, style, screenHeight = Number.POSITIVE_INFINITY } = call
-    const found = await upgradeAdvice(client.operator.status()).catch((error) => {
+    const found = await rollcallOnly(client.operator.status()).catch((error) => {
       const reason = unservedReason(error)
       if (reason === undefined) throw error
       return reason
@@ -141,10 +141,8 @@ function collapsed<Row>(
   return { shown, rest: rows.length - shown.length }
 }
 
-function projectLines({ Projects = [], Overview, Time }: ClusterStatusShape, style: TextStyle): string[] {
-  if (Projects.length === 0) return []
-  // Agents of former releases have only a summary of each project.
-  if (Overview?.Projects === undefined) return ['', ...projectTable(Projects, style)]
+function projectLines({ Overview, Time }: ClusterStatusShape, style: TextStyle): string[] {
+  if (Overview?.Projects === undefined) return []
   const isWell = ({ Status }: { Status: string }) => Status === 'passing' || Status === ''
   const { shown, rest } = collapsed(Overview.Projects, allMax.projects, isWell)
   const rows = shown.map((each) => projectCells({ ...each, Text: markedStatus(each.Status, each.Text, style) }, Time))

@@ -107,7 +107,7 @@ async function awaitAnswer(
     async (before) => {
       const { index, value: entries } = await client.health.service(service, { ...options, ...before?.blocking })
       const hosts = await doubtfulHosts(client, entries)
-      // Consul and older agents do not have the endpoint.
+      // Consul does not have the endpoint.
       const missing =
         entries.length > 0
           ? undefined
@@ -179,7 +179,7 @@ async function readiness(
   return Reason ? { kind: Reason, text: Reason } : { ...found, isNameless: !hasDnsName(target.service) }
 }
 
-/** Consul and older agents do not have the endpoint. Their configuration tells a part, if the token may read it. */
+/** Consul does not have the endpoint. The agent's configuration tells a part, if the token may read it. */
 async function resolution(
   client: Client,
   { typed, service }: Target,

@@ -8,8 +8,8 @@ import { linesOf } from '../../lib/one-line.ts'
 import type { TextStyle } from '../colour.ts'
 import { defineCommand } from '../command.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
+import { rollcallOnly } from './shared/rollcall-only.ts'
 import { tones } from './shared/service-table.ts'
-import { upgradeAdvice } from './shared/upgrade-advice.ts'
 
 const width = 76
 
@@ -28,7 +28,7 @@ Exits with status 2 if a service would have no instances left or writes would fa
   flags: [datacenterFlag, formatFlag],
   async run(call) {
     const { client, args, out, err, style } = call
-    const found = await upgradeAdvice(client.operator.whatIf(args))
+    const found = await rollcallOnly(client.operator.whatIf(args))
     for (const error of found.Mistakes) err(error)
     if (found.Mistakes.length > 0) return 1
     if (!printedAsJson(call, found)) for (const line of whatIfLines(found, style.out)) out(line)

@@ -2,17 +2,6 @@
 import type { ClusterProblemShape, ProblemTopic } from '../../api/shapes.ts'
 import { type AgentAnswer, type DoctorContext, type Finding, skipped } from './finding.ts'
 
-/** Topics by the prefix of a problem's id, for agents of former builds, which send none. The default is members. */
-const formerTopics: readonly (readonly [RegExp, ProblemTopic])[] = [
-  [/^(leader|spare)/, 'leader'],
-  [/^(dead|failing|planned|warning)/, 'services'],
-  [/^registrator/, 'docker'],
-  [/^(disk|backup|certificate)/, 'host'],
-]
-
-const topicOf = ({ Topic, ID }: ClusterProblemShape): ProblemTopic =>
-  Topic ?? formerTopics.find(([pattern]) => pattern.test(ID))?.[1] ?? 'members'
-
 type AnsweringAgent = Extract<AgentAnswer, { kind: 'agent' }>
 
 /** Wraps checks that need an agent. Only the check of the agent says what to do where there is none. */
@@ -41,7 +30,7 @@ export function problemsAbout(
       skipped('cluster status is not available: the token lacks permission, or the agent runs a different version'),
     ]
   const problems = [...status.Problems, ...(status.Warnings ?? [])].filter(
-    (each) => topicOf(each) === topic && each.ID !== without,
+    (each) => each.Topic === topic && each.ID !== without,
   )
   return problems.map((problem): Finding => {
     const { Status, Title, Detail, Next } = problem

@@ -39,7 +39,7 @@ export function agentAddress(options: ConnectOptions, environment: Environment):
 /** Accepts only the words that Consul does: scripts with `yes` work with agents that have no TLS. */
 const asksForTls = ({ CONSUL_HTTP_SSL: text = '' }: Environment) => /^(1|t|true)$/i.test(typedText(text))
 
-/** Only a warning: release 0.1.0 ignored the variable, and scripts may have set it to anything. */
+/** Only a warning: a script that sets the variable to anything else still works with an agent without TLS. */
 function warnOfUnclearTls(environment: Environment): void {
   const { CONSUL_HTTP_SSL: text } = environment
   if (!text || asksForTls(environment) || typedTruth(text).value === false) return

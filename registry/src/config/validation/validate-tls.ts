@@ -52,7 +52,7 @@ export function validateTls(
   errors.push(...new Set([...found, ...errorsOf(config)]))
   const servesHttps = number('ports.https') > 0 || text('addresses.https').includes('unix://')
   if (servesHttps && config.https.certFile === '') {
-    // Only a warning: agents of 0.1.0 start with such files, and the certificate may come later.
+    // Only a warning: the certificate may come later.
     warnings.push(
       'ports.https is set but there is no certificate, so clients cannot connect; set cert_file and key_file, or run "registry secure" to issue a certificate',
     )

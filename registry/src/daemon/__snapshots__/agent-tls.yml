@@ -1,4 +1,4 @@
-the certificates of an agent may be missing where nothing depends on them, as for agents of 0.1.0, and count once they are there:
+the certificates of an agent may be missing where nothing depends on them, and count once they are there:
   - "TLS with the configured certificate files is unavailable until this is fixed: Failed to load cert/key pair: open /server.dc1.consul.pem.later: no such file or directory"
 the certificates of an agent are read again when their files have changed; what cannot be used is said once:
   - - "info: reloaded the changed certificate files; new connections use the new certificates"

@@ -118,7 +118,7 @@ export function voteProblems({ hasLeader, servers: { voters, undemoted } }: Clus
   const detail =
     undemoted.length === voters
       ? 'A cluster needs a voter, and no server without -read-replica has a vote. Restart a server without -read-replica (scripts/join.sh --vote).'
-      : 'The leader removes the vote as soon as the remaining voters have a quorum. A leader that runs an older version of Rollcall ignores -read-replica; upgrade that leader.'
+      : 'The leader removes the vote as soon as the remaining voters have a quorum.'
   const title = `${names} ${isOne ? 'runs' : 'run'} with -read-replica, but still ${isOne ? 'votes' : 'vote'}`
   const next = { ...seeServers, command: 'registry operator raft list-peers' }
   return [{ id: 'undemoted', topic: 'leader', tone: 'warn', title, detail, next }]

@@ -59,7 +59,7 @@ const rejoinProtected =
 /** Consul's messages for a missing or wrong gossip encryption key. */
 const gossipKeyMismatch = /remote state is (not )?encrypted|No installed keys/i
 
-/** Remedies for refusals; the first match counts. Reasons arrive as text, also from older builds. */
+/** Remedies for refusals; the first match counts. Reasons arrive as text. */
 const remedies: readonly Remedy[] = [
   {
     reason: /^x509: /,

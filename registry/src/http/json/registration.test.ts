@@ -19,7 +19,7 @@ describe('registrations of newer clients', () => {
     }
   })
 
-  it('ask for TLS and for a ping of HTTP/2 in a way that older agents read as a TCP check', () => {
+  it('ask for TLS and for a ping of HTTP/2 as options of a TCP check', () => {
     const tcp = { type: 'tcp', target: 'x:1', ...times }
     assert.deepEqual(howOf({ TCP: 'x:1' }), tcp)
     assert.deepEqual(howOf({ TCP: 'x:1', TCPUseTLS: true, TLSSkipVerify: true }), {

@@ -4,7 +4,7 @@ import { BadRequest } from '../../errors.ts'
 import type { NamedPort, ServiceDefinition } from '../../model.ts'
 import { JsonFields } from './decode-json.ts'
 
-/** Called for a mistake that released builds accepted. It fails a request, but in a file must not stop an agent. */
+/** Called for a mistake that an agent can run with. It fails a request, but in a file must not stop an agent. */
 export type OnWarning = (error: string) => void
 
 export const refuse: OnWarning = (error) => {

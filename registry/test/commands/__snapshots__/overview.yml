@@ -35,8 +35,8 @@ status speaks of one server and of two as people do:
 status says what one agent knows while there is no leader:
   - - "There is no leader. 2 of 3 servers are down: host2, host3."
     - "The cluster has no leader, so this output is based on the local data of host1 and may be out of date. 2 of 3 servers are down: host2, host3. Electing a leader requires 2 running servers."
-status is the answer of the agent with -format=json, and names the upgrade that an older agent needs:
-  - "Error: the agent runs Consul or an older Rollcall release, which does not support this command; upgrade the agent"
+status is the answer of the agent with -format=json, and says that Consul lacks the command:
+  - "Error: the agent does not support this command, probably because it runs Consul"
 services lists all with the health of their instances:
   - - Service   Instances  Passing  Warning  Critical  Hosts
     - service1  3          3        0        0         1, 2, 3, 4, 5, 6 and 24 more

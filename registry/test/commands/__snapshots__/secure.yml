@@ -1,6 +1,6 @@
-the command secure says what to do when an agent is of an older release:
+the command secure says that Consul lacks the command:
   - |
-    Error: this agent, or the server that it forwards requests to, runs an older release; upgrade all agents first
+    Error: the agent does not support this command, probably because it runs Consul
 the command secure requires no tokens in a cluster that has none, which would lock out this command, too:
   - |
     Error: -require-tokens would lock out every client, because no tokens exist yet. Run "registry secure" first, or scripts/join.sh --secure on Docker hosts

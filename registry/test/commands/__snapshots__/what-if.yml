@@ -10,5 +10,5 @@ what-if ends with 0 for a host that can be spared, and with 1 for one that nobod
     There is no host named "hots1". Did you mean host1?
   - |
     There is no host named "10.0.0.9". Did you mean nas?
-what-if leaves standard output of maintenance as it is, and does without the list of an older agent:
-  - "Error: the agent runs Consul or an older Rollcall release, which does not support this command; upgrade the agent"
+what-if leaves standard output of maintenance as it is, and does without the list at an agent of Consul:
+  - "Error: the agent does not support this command, probably because it runs Consul"

@@ -8,4 +8,4 @@ forwarding its error messages say what to do:
   - this agent is at index 0 and did not catch up to index 12 within 7000 ms; try again, use another agent, or add ?stale to read this agent's local data
   - this agent is shutting down; use another agent, or try again after it has restarted
 forwarding says that the leader is to be upgraded when its build does not know a request:
-  - "Refused: the leader at 10.0.0.2:8300 runs an older release that does not support this operation; upgrade the leader first"
+  - "Refused: the leader at 10.0.0.2:8300 does not support this operation; upgrade the leader first"

@@ -12,7 +12,7 @@ import { datacentersText, nodeText, serviceText, tokenHead } from './acl-text.ts
 export function printExpandedToken(call: AclInvocation, token: AclTokenShape | ExpandedTokenShape): void {
   if (!('ExpandedPolicies' in token)) {
     throw new CommandFailed(
-      'The servers run an older release that does not support -expanded; upgrade them, or use "acl policy read"',
+      'The servers run a version of Consul that does not support -expanded; upgrade them, or use "acl policy read"',
     )
   }
   if (printedAsJson(call, token)) return

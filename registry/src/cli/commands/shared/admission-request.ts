@@ -41,11 +41,6 @@ export async function requestAdmission(request: AdmissionRequest): Promise<Admis
     signal: AbortSignal.timeout(answerTimeout),
   })
   const text = await response.text()
-  if (response.status === 404 && tunnel !== undefined) {
-    throw new Error(
-      `${where} runs an older release that does not support the tunnel; upgrade all hosts, then run "registry operator levels -raise". The join token is still valid`,
-    )
-  }
   if (response.status !== 200) throw new Error(`${where} rejected the join request: ${text.trim()}`)
   const answer = JSON.parse(text)
   return {

@@ -1,29 +1,27 @@
 /** Reads the private network. Without a leader, the agent answers from its local data. */
-import type { DeviceShape, NetworkPeersShape } from '../../../api/network-peers.ts'
+import type { DeviceShape } from '../../../api/network-peers.ts'
 import type { ClusterStatusShape, ServiceEntryShape } from '../../../api/shapes.ts'
-import { type Client, UnexpectedAnswer } from '../../../client/client.ts'
+import type { Client } from '../../../client/client.ts'
 import { type NetworkEntry, type NetworkHost, networkHosts } from '../../../diagnosis/network-hosts.ts'
 import { privateNetworkService } from '../../../model.ts'
+import { rollcallOnly } from './rollcall-only.ts'
 
 export interface NetworkListing {
-  /** Undefined if the agent is too old to report a status. */
-  status: ClusterStatusShape | undefined
+  status: ClusterStatusShape
   entries: ServiceEntryShape[]
   hosts: NetworkHost[]
   devices: DeviceShape[]
 }
 
-const noPeers: NetworkPeersShape = { Hosts: [], Devices: [] }
-
 export async function readNetwork(client: Client): Promise<NetworkListing> {
-  const status = await client.operator.status().catch(unlessNotFound)
+  const status = await rollcallOnly(client.operator.status())
   // An agent that has never found a cluster has no data, and reports that as an error.
-  const options = { stale: status !== undefined && status.Servers.Voters > 0 }
-  const { Hosts, Devices } = (await client.network.peers(options).catch(unlessNotFound))?.value ?? noPeers
+  const options = { stale: status.Servers.Voters > 0 }
+  const { Hosts, Devices } = (await client.network.peers(options)).value
   const { value: entries } = await client.health.service(privateNetworkService, options)
   const known: NetworkEntry[] = entries.map(({ Node, Service }) => entryOf(Node.Node, Service))
   // The catalog lacks the changes that the agent could not write while its paths were down.
-  if (status !== undefined && Hosts.length + Devices.length > 0) {
+  if (Hosts.length + Devices.length > 0) {
     const services = Object.values((await client.agent.services()).value)
     const own = services.find(({ Service }) => Service === privateNetworkService)
     if (own !== undefined) known.push(entryOf(status.Agent, own))
@@ -40,8 +38,3 @@ const entryOf = (node: string, { ID, Address, Port, Meta }: EntryShape): Network
   port: Port,
   meta: Meta,
 })
-
-/** Agents of older releases lack some endpoints. */
-function unlessNotFound(error: unknown): undefined {
-  if (!(error instanceof UnexpectedAnswer) || error.status !== 404) throw error
-}

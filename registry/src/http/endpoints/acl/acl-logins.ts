@@ -133,7 +133,7 @@ async function writeMethod(call: EndpointCall): Promise<HttpResponse<AuthMethodS
   if (former !== undefined && former.type !== method.type)
     throw new Refused('the Type field of an Auth Method is immutable')
   expectValidMethod(method, api.acl.primary?.datacenter)
-  // A configuration from an older release may stay as it is.
+  // A stored configuration may stay as it is, even if it exceeds the limits.
   const isChanged = method.config !== former?.config
   if (isChanged) expectMethodWithinLimits(method)
   if (method.type === 'jwt') {

@@ -47,7 +47,7 @@ const bytesOf = ({ json }: ConfigEntryDefinition): number => Buffer.byteLength(e
 
 export const isOversized = (entry: ConfigEntryDefinition): boolean => bytesOf(entry) > entryBytesMax
 
-/** Released agents stored entries of up to 4 MiB, which may stay or shrink. @param known the stored entry @throws TooLarge, BadRequest */
+/** A stored entry that exceeds the limit, as from a snapshot, may stay or shrink. @param known the stored entry @throws TooLarge, BadRequest */
 export function expectStorable(entry: ConfigEntryDefinition, known: ConfigEntryDefinition | undefined): void {
   if (known === undefined) expectWellFormed(entry.name)
   if (!isOversized(entry) || (known !== undefined && bytesOf(entry) <= bytesOf(known))) return

@@ -26,13 +26,14 @@ function levelShape({ level, newest, agents, obstacles }: FormatStatus): LevelsS
     Level: level,
     NewestLevel: newest,
     Obstacles: obstacles,
-    Agents: agents.map(({ name, status, server, build, level: known, knowsWitnesses }) => ({
+    Agents: agents.map(({ name, status, server, build, level: known }) => ({
       Name: name,
       Status: status === 'suspect' ? 'alive' : status,
       Server: server,
       Build: build,
       Level: known,
-      ...(knowsWitnesses && { KnowsWitnesses: knowsWitnesses }),
+      // The installer of release 0.9.0 adds a witness only if every server has this field.
+      ...(server && { KnowsWitnesses: true as const }),
     })),
   }
 }

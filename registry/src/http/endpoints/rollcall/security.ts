@@ -47,7 +47,6 @@ export const securityEndpoints: Endpoints = {
     needsServer: always,
     answer: (call) => join(call, false),
   },
-  // An older server would ignore a new field of `join`, and spend the token.
   'POST /v1/rollcall/security/join-tunnel': {
     summary:
       'Like `join`, but also adds the host in `Tunnel` to the tunnel, and returns the hosts of the private network.',

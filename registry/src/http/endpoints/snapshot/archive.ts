@@ -13,7 +13,7 @@ export interface ArchiveMeta {
   ID: string
   Index: number
   Term: number
-  /** Addresses of the servers, as MessagePack in base64: the only server list that old versions wrote. */
+  /** Addresses of the servers, as MessagePack in base64: the only server list that old versions of Consul wrote. */
   Peers: string
   Configuration: { Servers: { Suffrage: number; ID: string; Address: string }[] }
   ConfigurationIndex: number

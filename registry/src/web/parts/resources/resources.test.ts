@@ -10,13 +10,13 @@ import { authorizedApi } from '../../../agent/acl/authorized-api.ts'
 import { resourceFamilies } from '../../../http/endpoints/agent/resource-metrics.ts'
 import { usageChart } from './usage-chart.ts'
 
-/** host3 has the sample, host2 is older, and host1 is unreachable. */
+/** host3 has the sample, host2 has none, and host1 is unreachable. */
 function withSample(sample = resourceSample()): PageReader {
   const reader = new PageReader()
   reader.report(blog())
   const { resources } = reader.node.api
   resources.report(sample)
-  const of = async (host: string) => ({ host1: 'unreachable', host2: 'older' })[host] ?? resources.of('golden')
+  const of = async (host: string) => ({ host1: 'unreachable', host2: 'unsampled' })[host] ?? resources.of('golden')
   Object.assign(reader.api, { resources: { of } })
   return reader
 }
@@ -34,7 +34,7 @@ describe('resources on the pages', () => {
     const reader = withSample(sample)
     for (const [key, value] of blogHistory) await reader.node.request('PUT', `/v1/kv/${key}`, value)
     const text = await reader.read('projects/blog')
-    assertMentions(text, '512 MiB', '1.2 GB', /host1 is unknown/, /host2[^.]*older/, 'compose -p blog logs')
+    assertMentions(text, '512 MiB', '1.2 GB', /host1 is unknown/, /host2[^.]*no samples/, 'compose -p blog logs')
     assert.doesNotMatch(text, /wiki|leftover/)
   })
 
