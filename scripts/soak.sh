@@ -11,7 +11,7 @@
 #   scripts/soak.sh fuzz-http [N]      N connections with malformed requests, 2.5 on each (default 400,000)
 #   scripts/soak.sh fuzz-dns [N]       N DNS packets, and a tenth as many messages read by another codec, too (default 10,000,000)
 #   scripts/soak.sh dns-saturation [SECONDS]  three servers asked by dnsperf for as much as they can answer: no vote, no suspicion (default 600)
-#   scripts/soak.sh busy-cores [SECONDS [RELEASE]]  three servers on fully loaded cores: no more elections, lost sessions or empty DNS responses than that release (default 600 and 8212a65c)
+#   scripts/soak.sh busy-cores [SECONDS]  three servers on fully loaded cores: no more elections, lost sessions or empty DNS responses than the previous release (default 600)
 #   scripts/soak.sh dns-changes [N]    N changes of health under load, and no answer older than what HTTP showed (default 1,000)
 #   scripts/soak.sh idle [N]           N idle connections to one agent, both ends in one process (default 9,900)
 #   scripts/soak.sh clients [N]        N idle clients, a tenth as many that send a byte a second, and as many that never read (default 10,000)
@@ -88,7 +88,7 @@ soak() {
       AGREE=$((${count:-10000000} / 10)) mocha registry/src/formats/dns/codec.test.ts --grep dns-packet
       ;;
     dns-saturation) node scripts/soak/dns-saturation.ts "${count:-600}" ;;
-    busy-cores) node scripts/soak/busy-cores.ts "${@:2}" ;;
+    busy-cores) node scripts/soak/busy-cores.ts "${count:-600}" ;;
     dns-changes) CHANGES=${count:-1000} mocha registry/test/processes/dns-changes.test.ts ;;
     idle)
       # Both ends are in one process.
@@ -127,7 +127,7 @@ soak() {
     explore) EXPLORE=whole mocha registry/test/explore/explore.test.ts ;;
     seeded) node scripts/soak/seeded.ts ;;
     upgrades)
-      node scripts/bench/upgrades.ts --from 4f57c02 --rounds "${count:-100}"
+      node scripts/bench/upgrades.ts --rounds "${count:-100}"
       node scripts/bench/upgrades.ts --from today --rounds "${count:-100}"
       ;;
     faults) DURATION=${count:-600} mocha registry/test/processes/faults.test.ts ;;

@@ -106,7 +106,7 @@ export const testRows: readonly TestRow[] = [
   ['compose/deploy/test/*', 'default', 'deploy', 10],
   ['test/architecture/*', 'default', 'manual'],
   ['test/manual/{manual-page,printed-sentences,update-page}', 'default', 'manual'],
-  ['test/released/{released,store,scenarios}', 'default', 'released', 15],
+  ['test/released/{released,store,scenarios}', 'default', 'released', 10],
   [
     'test/scripts/{dns-standby,env-settings,docker-plugin,host-commands,image,images,needs-linux,program-text,requirements,selinux}',
     'default',
@@ -133,6 +133,7 @@ export const testRows: readonly TestRow[] = [
     20,
   ],
   ['registrator/test/{entry-hooks,names,traefik}', 'ci', 'registrator'],
+  ['test/released/stored-data', 'ci', 'released', 120],
   ['test/packages/release', 'ci', 'packages'],
   ['test/scripts/{cluster,leave,upgrade}', 'ci', 'install', 25],
   [
@@ -203,12 +204,7 @@ export const testRows: readonly TestRow[] = [
   ['distributed_*/test/*', 'release', 'examples', 15],
   ['test/examples/*', 'release', 'examples', 15],
   ['test/packages/{debian-package,executable,man-pages,manual,npm-package,parts}', 'release', 'packages', 30],
-  [
-    'test/released/{cluster,data-directory,protection,read-replicas,rolling-upgrade,witness}',
-    'release',
-    'released',
-    50,
-  ],
+  ['test/released/{cluster,data-directory,protection,rolling-upgrade,witness}', 'release', 'released', 50],
   ['test/scripts/test-runner', 'release', 'packages', 30],
   ['test/scripts/resumed-run', 'release', 'packages', 90],
   ['test/scripts/apt', 'release', 'install', 30],
@@ -235,7 +231,6 @@ export const testRows: readonly TestRow[] = [
   ['test/docker/long/deploy-transfers', 'long', 'deploy', 120],
   ['test/docker/long/deploy-images', 'long', 'deploy', 420],
   ['test/docker/long/deploy-update', 'long', 'deploy', 400],
-  ['test/docker/long/deploy-upgrade', 'long', 'deploy', 400],
   ['test/docker/long/deploy-upgrade-recovery', 'long', 'deploy', 600],
   ['test/docker/long/nat-{vpn,hosts,recovery}', 'long', 'nat', 400],
   ['test/docker/long/nat-upgrade', 'long', 'nat', 600],

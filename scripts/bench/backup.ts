@@ -1,11 +1,9 @@
 /**
  * Backs up and restores PostgreSQL, while a site behind nginx updates random rows. A checkpoint each second keeps every data file changing.
- * Alternates with the recovery process of a release. Also measures a backup after 1 MB was added to a file of 400 MB.
+ * Also measures a backup after 1 MB was added to a file of 400 MB.
  * Exits with status 1 if a request fails or a figure misses its goal.
  *
- *   node scripts/bench/backup.ts [--megabytes 1000]... [--file-system xfs]... [--rounds 3] [--restores 3] [--release 1091602b]      as root
- *
- * `--release none` measures only this build, which makes its first copy once.
+ *   node scripts/bench/backup.ts [--megabytes 1000]... [--file-system xfs]... [--rounds 3] [--restores 3]      as root
  */
 import assert from 'node:assert/strict'
 import { parseArgs } from 'node:util'
@@ -15,7 +13,7 @@ import { DeployCluster } from '../../test/docker/deploy/cluster.ts'
 import { ballastRows, Database, importPostgres } from '../../test/docker/deploy/database.ts'
 import { Project } from '../../test/docker/deploy/project.ts'
 import { ProxiedSite, program, withoutFailedRequests } from '../../test/docker/deploy/proxied-site.ts'
-import { root, until } from '../../test/docker/hosts.ts'
+import { until } from '../../test/docker/hosts.ts'
 import { median } from './median.ts'
 
 const { values } = parseArgs({
@@ -23,7 +21,6 @@ const { values } = parseArgs({
     megabytes: { type: 'string', multiple: true, default: ['1000'] },
     rounds: { type: 'string', default: '3' },
     restores: { type: 'string', default: '3' },
-    release: { type: 'string', default: '1091602b' },
     'file-system': { type: 'string', multiple: true, default: ['ext4', 'xfs'] },
   },
 })
@@ -35,8 +32,6 @@ assert.ok(
 const goals = {
   /** Up to 1,000 MB. */
   pause: { xfs: 0.5, ext4: 3 } as Record<string, number>,
-  /** Against the release, from 5,000 MB on ext4. */
-  pauseRatio: 0.5,
   writtenAfterAddition: 40,
   restore: 1.3,
   /** For each process. */
@@ -70,7 +65,6 @@ http.createServer((_, response) => {
   db.write(packet('Q', 'update ballast set n = n where n = ' + Math.ceil(Math.random() * ${rows}) + '\\0'))
 }).listen(8000)`
 
-const isCompared = values.release !== 'none'
 /** The repositories whose data has been copied. */
 const copied = new Set<string>()
 const cluster = new DeployCluster('bench-backup')
@@ -106,28 +100,6 @@ async function withDisk(
   hosts.type('host2', `docker rm -f rollcall-recovery; umount ${directory} && rm ${image}`)
 }
 
-/** Gives host2 a second image, which differs only in the programs. */
-function buildRelease(): void {
-  const lines = ['FROM rollcall/network:current', 'COPY dist /usr/local/lib/rollcall']
-  const folder = '/var/local/release'
-  hosts.type('host2', 'docker tag rollcall/network rollcall/network:current')
-  hosts.type(
-    'host2',
-    `mkdir ${folder} && tar -C ${folder} -xzf ${root}/test/released/${values.release}/images.tar.gz dist`,
-  )
-  hosts.type(
-    'host2',
-    `cd ${folder} && echo '${lines.join('\n')}' >Dockerfile && DOCKER_BUILDKIT=0 docker build -q -t rollcall/network:release .`,
-  )
-}
-
-/** A new process has no copy. */
-function useBuild(tag: 'current' | 'release'): void {
-  const update = '/usr/local/lib/rollcall/recovery.mjs update /var/run/docker.sock'
-  hosts.type('host2', `docker tag rollcall/network:${tag} rollcall/network`)
-  hosts.type('host2', `docker run --rm --network none -v /:/host --entrypoint node rollcall/network ${update}`)
-}
-
 async function deploy(
   name: string,
   directory: string,
@@ -150,7 +122,7 @@ async function deploy(
   return { database, site }
 }
 
-/** Asks the recovery process directly, because the plugin would take the release for the current build. */
+/** Asks the recovery process directly, so that the duration does not include the plugin's work. */
 async function measureBackup(title: string, repository: string, directory: string): Promise<Figures> {
   const sectors = `sync -f ${directory} && awk '{ print $7 }' /sys/dev/block/$(mountpoint -d ${directory})/stat`
   const writtenSoFar = async (): Promise<number> => (Number(await cluster.network.type('host2', sectors)) * 512) / 1e6
@@ -169,24 +141,20 @@ async function measureBackup(title: string, repository: string, directory: strin
 }
 
 /** @param change runs before each backup */
-async function compareBuilds(
+async function measureKeptCopy(
   repository: string,
   directory: string,
   change = (): unknown => undefined,
-): Promise<{ kept: Figures; release?: Figures }> {
+): Promise<Figures> {
   const measure = (title: string): Promise<Figures> => {
     change()
     return measureBackup(title, repository, directory)
   }
-  if (isCompared || !copied.has(repository)) await measure('This build, first copy')
+  if (!copied.has(repository)) await measure('First copy')
   copied.add(repository)
-  const kept = await measure('This build, kept copy')
+  const kept = await measure('Kept copy')
   expectAtMost('the memory in MB', Math.max(...kept.memory), goals.memory)
-  if (!isCompared) return { kept }
-  useBuild('release')
-  const release = await measure(values.release)
-  useBuild('current')
-  return { release, kept }
+  return kept
 }
 
 async function measureAddition(fileSystem: string, directory: string): Promise<void> {
@@ -198,7 +166,7 @@ async function measureAddition(fileSystem: string, directory: string): Promise<v
   append('400MB')
   project.write('compose.yml', { services: { app } })
   await project.compose('up -d')
-  const { kept } = await compareBuilds(`${project.name}.app`, directory, () => append('1MB'))
+  const kept = await measureKeptCopy(`${project.name}.app`, directory, () => append('1MB'))
   expectAtMost('the number of MB written', kept.written, goals.writtenAfterAddition)
   await project.compose('down')
 }
@@ -242,18 +210,13 @@ async function measureDatabase(fileSystem: string, megabytes: number, directory:
   )
   const checkpoints = 'while sleep 1; do /usr/lib/postgresql/*/bin/psql -c checkpoint; done'
   hosts.type('host2', `docker exec -d ${database.name}-db-1 sh -c '${checkpoints}'`)
-  const results: { kept: Figures; release?: Figures }[] = []
+  const results: Figures[] = []
   await withoutFailedRequests(cluster, [site.url], async () => {
-    while (results.length < rounds) results.push(await compareBuilds(`${database.name}.db`, directory))
+    while (results.length < rounds) results.push(await measureKeptCopy(`${database.name}.db`, directory))
   })
   await database.assertNoRowLost()
   await site.compose('down')
-  const ratio = median(results.map(({ kept, release }) => kept.pause / (release?.pause ?? Number.NaN)))
-  if (isCompared) console.log(`  The pause is ${ratio.toFixed(2)} times that of ${values.release}.`)
-  if (megabytes <= 1000)
-    expectAtMost('the pause', median(results.map(({ kept }) => kept.pause)), goals.pause[fileSystem])
-  if (isCompared && megabytes >= 5000 && fileSystem === 'ext4')
-    expectAtMost('the ratio of the pauses', ratio, goals.pauseRatio)
+  if (megabytes <= 1000) expectAtMost('the pause', median(results.map(({ pause }) => pause)), goals.pause[fileSystem])
   const restores: [number, number][] = []
   // The restored backup comes from a kept copy.
   if (Number(values.restores) > 0)
@@ -274,7 +237,6 @@ try {
   await cluster.startConnected()
   ProxiedSite.importNginx(cluster)
   importPostgres(hosts, 'host2')
-  if (isCompared) buildRelease()
   for (const fileSystem of values['file-system']) {
     if (fileSystem === 'ext4') await withDisk(fileSystem, 400, (directory) => measureAddition(fileSystem, directory))
     for (const size of sizes)

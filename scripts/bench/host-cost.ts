@@ -1,8 +1,8 @@
 /**
- * Measures what Rollcall costs a `--secure --network` host. host2 runs a release and host3 runs this tree, both as followers in one cluster.
+ * Measures what Rollcall costs a `--secure --network` host. host2 runs the previous release and host3 runs this tree, both as followers in one cluster.
  * Exits with status 1 if the memory of all containers has grown by more than a tenth, or if sampling 100 containers takes 1% of a core.
  *
- *   node scripts/bench/host-cost.ts [--release COMMIT] [--only-memory]      as root; COMMIT is a directory in test/released
+ *   node scripts/bench/host-cost.ts [--only-memory]      as root
  */
 import { setTimeout as pause } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
@@ -10,10 +10,11 @@ import { type HostName, until } from '../../test/docker/hosts.ts'
 import { PrivateHosts } from '../../test/docker/private-hosts.ts'
 import { buildReleasedImages, copyReleasedComposeFiles } from '../../test/docker/released-images.ts'
 import { resourcesOf } from '../../test/docker/resources.ts'
+import { previousRelease } from '../../test/released/releases.ts'
 import { median } from './median.ts'
 
-const { release, 'only-memory': isOnlyMemory } = parseArgs({
-  options: { release: { type: 'string', default: 'f86eb943' }, 'only-memory': { type: 'boolean' } },
+const { 'only-memory': isOnlyMemory } = parseArgs({
+  options: { 'only-memory': { type: 'boolean' } },
 }).values
 const images = ['registry', 'registrator', 'network']
 const network = new PrivateHosts('host-cost')
@@ -57,10 +58,10 @@ const total = (all: readonly ProcessUsage[], prefix: string, key: 'seconds' | Me
 
 async function startCluster(): Promise<void> {
   network.up()
-  buildReleasedImages(hosts, release, images)
+  buildReleasedImages(hosts, images)
   for (const host of ['host1', 'host2'] as const) {
     for (const image of images) hosts.type(host, `docker tag rollcall/${image}:released rollcall/${image}`)
-    copyReleasedComposeFiles(hosts, release, network.script(host, '..'))
+    copyReleasedComposeFiles(hosts, network.script(host, '..'))
   }
   // The hosts share the files of images through hard links, which would divide Node's pages among three hosts.
   // The copies leave the page cache, so that both hosts read them as after a boot.
@@ -80,7 +81,7 @@ async function compareMemory(): Promise<number> {
   const row = (name: string) =>
     Object.fromEntries(
       memoryKinds.flatMap((key) => [
-        [`${key} ${release}`, size('host2', name, key)],
+        [`${key} ${previousRelease.version}`, size('host2', name, key)],
         [`${key} now`, size('host3', name, key)],
       ]),
     )

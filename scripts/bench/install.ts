@@ -1,14 +1,16 @@
 /**
- * Times `docker-rollcall init` against the join.sh of a release, for three hosts that have the base image. Then upgrades, shrinks and
+ * Times `docker-rollcall init` against the join.sh of the previous release, for three hosts that have the base image. Then upgrades, shrinks and
  * extends the release's cluster from the laptop. Needs root.
  *
- *   scripts/node.sh node scripts/bench/install.ts [ROUNDS [COMMIT]]
+ *   scripts/node.sh node scripts/bench/install.ts [ROUNDS]
  */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { names } from '../../test/docker/hosts.ts'
 import { LaptopCluster } from '../../test/docker/laptop-cluster.ts'
+import { previousRelease } from '../../test/released/releases.ts'
 
-const [rounds = '3', commit = '1091602b'] = process.argv.slice(2)
+const [rounds = '3'] = process.argv.slice(2)
+const { commit } = previousRelease
 const cluster = new LaptopCluster('install')
 const { hosts, folder } = cluster
 const times: Record<'init' | 'join' | 'npm', number[]> = { init: [], join: [], npm: [] }

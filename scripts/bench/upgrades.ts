@@ -2,35 +2,32 @@
  * Measures what clients notice while every host of a cluster gets another build, one after the other: three servers and an observer
  * as processes on loopback addresses, with clients at each of them.
  *
- *   node scripts/bench/upgrades.ts [--from 4f57c02|today] [--rounds 10]
+ *   node scripts/bench/upgrades.ts [--from previous|today] [--rounds 10]
  *
- * --from: the build that is replaced by today's; one that was released is in test/released. A leader of 4f57c02 goes last; from today's
- * build on the order is a new one in every round. Prints a line for each round and the medians, and ends with 1 when an acknowledged
- * write was lost or two clients held a lock at once.
+ * --from: the build that today's build replaces. Each round has a random order of hosts. Prints a line for each round and the medians,
+ * and ends with 1 when an acknowledged write was lost or two clients held a lock at once.
  */
-import { rmSync } from 'node:fs'
 import { loadavg } from 'node:os'
-import { dirname } from 'node:path'
 import { parseArgs } from 'node:util'
 import type { Host } from '../../registry/test/processes/cluster.ts'
 import { presentAgent } from '../../registry/test/processes/program.ts'
-import { releasedAgent } from '../../test/released/program.ts'
+import { previousAgent } from '../../test/released/program.ts'
 import { UpgradedCluster, type UpgradeReport } from '../../test/released/rolling-upgrade.ts'
 import { median } from './median.ts'
 
 const { values: asked } = parseArgs({
-  options: { from: { type: 'string', default: '4f57c02' }, rounds: { type: 'string', default: '10' } },
+  options: { from: { type: 'string', default: 'previous' }, rounds: { type: 'string', default: '10' } },
 })
+if (!['previous', 'today'].includes(asked.from))
+  throw new Error(`--from: expected previous or today, received "${asked.from}"`)
 const servers = 3
 const observers = 1
 
-/** All hosts once, in the order given by `from`. */
+/** All hosts once, in a random order. */
 async function* order(cluster: UpgradedCluster, bundle: string): AsyncGenerator<{ host: Host; bundle: string }> {
   const left = new Set(cluster.hosts)
   while (left.size > 0) {
-    const leader = asked.from === 'today' ? undefined : await cluster.leader()
-    const next = [...left].filter((host) => host !== leader || left.size === 1)
-    const host = next[Math.floor(Math.random() * next.length)] as Host
+    const host = [...left][Math.floor(Math.random() * left.size)] as Host
     left.delete(host)
     yield { host, bundle }
   }
@@ -62,18 +59,14 @@ function line(report: UpgradeReport): string {
   ].join('; ')
 }
 
-const from = asked.from === 'today' ? presentAgent : releasedAgent(asked.from)
+const from = asked.from === 'today' ? presentAgent : previousAgent()
 const reports: UpgradeReport[] = []
-try {
-  for (let at = 1; at <= Number(asked.rounds); at++) {
-    const report = await round(from, presentAgent)
-    reports.push(report)
-    console.log(`${at}: ${line(report)}; load ${loadavg()[0]?.toFixed(1)}`)
-    for (const [what, count] of [...report.failed, ...report.dnsFailed]) console.log(`   ${count} × ${what}`)
-    for (const each of report.lost.slice(0, 5)) console.log(`   lost: ${each}`)
-  }
-} finally {
-  if (from !== presentAgent) rmSync(dirname(from), { recursive: true, force: true })
+for (let at = 1; at <= Number(asked.rounds); at++) {
+  const report = await round(from, presentAgent)
+  reports.push(report)
+  console.log(`${at}: ${line(report)}; load ${loadavg()[0]?.toFixed(1)}`)
+  for (const [what, count] of [...report.failed, ...report.dnsFailed]) console.log(`   ${count} × ${what}`)
+  for (const each of report.lost.slice(0, 5)) console.log(`   lost: ${each}`)
 }
 const pauses = reports.map(({ pause }) => pause)
 console.log(

@@ -1,22 +1,20 @@
 /**
- * Checks that fully loaded cores cause no more false alarms in this build than in a release. Three servers of each build run on
+ * Checks that fully loaded cores cause no more false alarms in this build than in the previous release. Three servers of each build run on
  * loopback at the same time, with the simulator's sessions, services and DNS queries, while two busy loops run for each core.
  *
- *   node scripts/soak/busy-cores.ts [seconds, default 600] [a commit in test/released, default 8212a65c]
+ *   node scripts/soak/busy-cores.ts [seconds, default 600]
  *
  * Exits with status 1 if this build has more elections, lost sessions or empty DNS responses than the release.
  */
 import { Resolver } from 'node:dns/promises'
-import { rmSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
-import { dirname } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Worker } from 'node:worker_threads'
 import { Cluster, type Host, until } from '../../registry/test/processes/cluster.ts'
 import { presentAgent } from '../../registry/test/processes/program.ts'
 import { type Alarms, renewalInterval, Workload } from '../../registry/test/sim/false-alarm-workload.ts'
-import { releasedAgent } from '../../test/released/program.ts'
-import { releases } from '../../test/released/releases.ts'
+import { previousAgent } from '../../test/released/program.ts'
+import { previousRelease } from '../../test/released/releases.ts'
 import { positiveNumber } from './positive-number.ts'
 
 /** Each agent resolves every service at this interval, in milliseconds. */
@@ -111,14 +109,8 @@ class Subject {
 }
 
 const seconds = positiveNumber('SECONDS', process.argv[2] ?? '600')
-const release = process.argv[3] ?? '8212a65c'
-if (!releases.some(({ commit }) => commit === release)) {
-  console.error(`RELEASE: expected one of ${releases.map(({ commit }) => commit).join(', ')}, received "${release}"`)
-  process.exit(2)
-}
-
-const releasedBundle = releasedAgent(release)
-const subjects = [new Subject(presentAgent), new Subject(releasedBundle)] as const
+const release = `release ${previousRelease.version}`
+const subjects = [new Subject(presentAgent), new Subject(previousAgent())] as const
 const busyLoops: Worker[] = []
 const stopLoad = () => Promise.all(busyLoops.map((worker) => worker.terminate()))
 try {
@@ -140,5 +132,4 @@ try {
 } finally {
   await stopLoad()
   for (const { cluster } of subjects) await cluster.end()
-  rmSync(dirname(releasedBundle), { recursive: true })
 }

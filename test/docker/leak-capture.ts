@@ -31,17 +31,12 @@ export class LeakCapture {
         await until(`the capture has ${packet}`, () => this.#lines().some((line) => packet.test(line)))
       }
     }
-    this.discardStep()
+    this.endStep(undefined)
   }
 
-  /** Attributes the packets since the previous step to this step. */
+  /** Attributes the packets since the previous step to this step. Without a name, ignores them. */
   endStep(name: string | undefined): void {
     for (const _ of this.#lines().slice(this.#steps.length)) this.#steps.push(name)
-  }
-
-  /** Ignores the packets since the previous step. */
-  discardStep(): void {
-    this.endStep(undefined)
   }
 
   /** The leaks of all steps, with one line for the packets that differ only in their ports. */

@@ -1,13 +1,8 @@
-/** Agents of a released build and of today's in one cluster: whatever one writes or asks, the other reads and answers. */
+/** Agents of the previous release and of today's in one cluster: whatever one writes or asks, the other reads and answers. */
 import assert from 'node:assert/strict'
 import { Resolver } from 'node:dns/promises'
-import { rmSync } from 'node:fs'
-import { dirname } from 'node:path'
-import { newerApiFormat, newestFormat } from '../../registry/src/format-versions.ts'
 import { Cluster, type Host, Process, program, until } from '../../registry/test/processes/cluster.ts'
-import { assertMentions } from '../mentions.ts'
-import { releasedAgent } from './program.ts'
-import { releases } from './releases.ts'
+import { previousAgent } from './program.ts'
 
 const gossipKey = 'pUqJrVyVRj5jsiYEkM/tFQYfWyJIv4s3XkvDwy7Cu5s='
 
@@ -90,115 +85,71 @@ async function otherDatacenter(host: Host, far: Host, name: string): Promise<voi
   assert.equal((await far.json<{ Nodes: unknown[] }>(`/v1/query/query-${name}/execute?dc=dc1`)).Nodes.length, 1)
 }
 
-for (const { commit, level } of releases) {
-  describe(`a cluster of ${commit} and today's build`, () => {
-    const cluster = new Cluster(6)
-    const former = releasedAgent(commit)
-    after(async () => {
-      await cluster.end()
-      rmSync(dirname(former), { recursive: true })
+describe("a cluster of the previous release and today's build", () => {
+  const cluster = new Cluster(6)
+  after(() => cluster.end())
+  const [one, two, three, observer, previousObserver, far] = cluster.hosts as [Host, Host, Host, Host, Host, Host]
+  const near = [one, two, three, observer, previousObserver]
+  const hasPreviousRelease = new Set([one, three, previousObserver, far])
+
+  const start = (host: Host) => {
+    const own = [`-node=${host.name}`, `-bind=${host.address}`, `-client=${host.address}`]
+    const all = ['agent', ...own, `-data-dir=${host.dataDir}`, '-dns-port=8600', `-encrypt=${gossipKey}`, ...host.words]
+    host.process = hasPreviousRelease.has(host)
+      ? new Process([previousAgent(), ...all], process.execPath)
+      : new Process(all, program)
+  }
+
+  const settled = async () => {
+    await until('one leader', async () => {
+      const leaders = await Promise.all(near.map((host) => host.leader().catch(() => '')))
+      return leaders[0] !== '' && leaders.every((leader) => leader === leaders[0])
     })
-    const [one, two, three, observer, formerObserver, far] = cluster.hosts as [Host, Host, Host, Host, Host, Host]
-    const near = [one, two, three, observer, formerObserver]
-    // A cluster of new agents alone begins with formats that the former build does not know.
-    const hasFormerBuild = new Set([one, three, formerObserver, far])
-
-    const start = (host: Host) => {
-      const own = [`-node=${host.name}`, `-bind=${host.address}`, `-client=${host.address}`]
-      const all = [
-        'agent',
-        ...own,
-        `-data-dir=${host.dataDir}`,
-        '-dns-port=8600',
-        `-encrypt=${gossipKey}`,
-        ...host.words,
-      ]
-      host.process = hasFormerBuild.has(host)
-        ? new Process([former, ...all], process.execPath)
-        : new Process(all, program)
-    }
-
-    const settled = async () => {
-      await until('one leader', async () => {
-        const leaders = await Promise.all(near.map((host) => host.leader().catch(() => '')))
-        return leaders[0] !== '' && leaders.every((leader) => leader === leaders[0])
+    await until('three servers vote', async () => {
+      const { Servers } = await one.json<{ Servers: { Voter: boolean }[] }>('/v1/operator/raft/configuration')
+      return Servers.length === 3 && Servers.every(({ Voter }) => Voter)
+    })
+    for (const host of near) {
+      await until(`all alive at ${host.name}`, async () => (await host.members()).length === near.length)
+      await until(`dc2 reached from ${host.name}`, async () => {
+        return (await host.get('settled', '&dc=dc2').catch(() => 'not yet')) === undefined
       })
-      await until('three servers vote', async () => {
-        const { Servers } = await one.json<{ Servers: { Voter: boolean }[] }>('/v1/operator/raft/configuration')
-        return Servers.length === 3 && Servers.every(({ Voter }) => Voter)
+    }
+    await until('dc1 reached', async () => (await far.get('settled', '&dc=dc1').catch(() => 'not yet')) === undefined)
+  }
+
+  /** The catalog names for each server the version of Consul that the server names itself, whichever build leads. */
+  const versionsAgree = async () => {
+    type Row = { Node: string; NodeMeta: Record<string, string> | null; ServiceMeta: Record<string, string> }
+    for (const host of [one, two, three]) {
+      const { Version } = (await host.json<{ Config: { Version: string } }>('/v1/agent/self')).Config
+      await until(`the version of ${host.name} in the catalog`, async () => {
+        const row = (await one.json<Row[]>('/v1/catalog/service/consul')).find(({ Node }) => Node === host.name)
+        return row?.ServiceMeta.version === Version && row.NodeMeta?.['consul-version'] === Version
       })
-      for (const host of near) {
-        await until(`all alive at ${host.name}`, async () => (await host.members()).length === near.length)
-        await until(`dc2 reached from ${host.name}`, async () => {
-          return (await host.get('settled', '&dc=dc2').catch(() => 'not yet')) === undefined
-        })
-      }
-      await until('dc1 reached', async () => (await far.get('settled', '&dc=dc1').catch(() => 'not yet')) === undefined)
     }
+  }
 
-    /** The catalog names for each server the version of Consul that the server names itself, whichever build leads. */
-    const versionsAgree = async () => {
-      type Row = { Node: string; NodeMeta: Record<string, string> | null; ServiceMeta: Record<string, string> }
-      for (const host of [one, two, three]) {
-        const { Version } = (await host.json<{ Config: { Version: string } }>('/v1/agent/self')).Config
-        await until(`the version of ${host.name} in the catalog`, async () => {
-          const row = (await one.json<Row[]>('/v1/catalog/service/consul')).find(({ Node }) => Node === host.name)
-          const ofNode = hasFormerBuild.has(host) && level < newerApiFormat ? undefined : Version
-          return row?.ServiceMeta.version === Version && row.NodeMeta?.['consul-version'] === ofNode
-        })
-      }
-    }
+  it('does everything together, and again after every host took the other build on its data directory', async () => {
+    one.words = ['-server', '-bootstrap-expect=3']
+    two.words = [...one.words, `-retry-join=${one.address}`]
+    three.words = two.words
+    observer.words = [`-retry-join=${one.address}`]
+    previousObserver.words = [`-retry-join=${two.address}`]
+    far.words = ['-server', '-bootstrap', '-datacenter=dc2', `-retry-join-wan=${one.address}`]
+    for (const host of cluster.hosts) start(host)
+    await settled()
+    await exerciseAll(near, far, 'first')
+    await versionsAgree()
 
-    it('does everything together, and again after every host took the other build on its data directory', async () => {
-      one.words = ['-server', '-bootstrap-expect=3']
-      two.words = [...one.words, `-retry-join=${one.address}`]
-      three.words = two.words
-      observer.words = [`-retry-join=${one.address}`]
-      formerObserver.words = [`-retry-join=${two.address}`]
-      far.words = ['-server', '-bootstrap', '-datacenter=dc2', `-retry-join-wan=${one.address}`]
-      for (const host of cluster.hosts) start(host)
+    for (const host of cluster.hosts) {
+      await host.process?.signal('SIGTERM')
+      if (!hasPreviousRelease.delete(host)) hasPreviousRelease.add(host)
+      start(host)
       await settled()
-      await exerciseAll(near, far, 'first')
-      await versionsAgree()
-
-      for (const host of cluster.hosts) {
-        await host.process?.signal('SIGTERM')
-        if (!hasFormerBuild.delete(host)) hasFormerBuild.add(host)
-        start(host)
-        await settled()
-      }
-      for (const host of near) assert.equal(await host.get(`first-${host.name}`), `first-${host.name}`)
-      await exerciseAll(near, far, 'second')
-      await versionsAgree()
-    })
-
-    if (level === newestFormat) return
-
-    it("rises to a new level once every agent has today's build, and then refuses the former one", async () => {
-      const raise = () => fetch(`http://${one.address}:8500/v1/rollcall/levels/raise`, { method: 'PUT' })
-      const refused = await raise()
-      assert.equal(refused.status, 500)
-      assertMentions(await refused.text(), two.name, level)
-      for (const host of [...hasFormerBuild]) {
-        await host.process?.signal('SIGTERM')
-        hasFormerBuild.delete(host)
-        start(host)
-        await settled()
-      }
-      assert.deepEqual(await (await raise()).json(), { Level: newestFormat })
-      for (const host of near) {
-        assert.equal(await host.get(`first-${host.name}`), `first-${host.name}`)
-        await until(`the level at ${host.name}`, async () => {
-          return (await host.json<{ Level: number }>('/v1/rollcall/levels')).Level === newestFormat
-        })
-      }
-      await exerciseAll(near, far, 'third')
-
-      await formerObserver.process?.signal('SIGTERM')
-      hasFormerBuild.add(formerObserver)
-      start(formerObserver)
-      // The released agent logs the reason that today's agent gives.
-      await formerObserver.process?.showsLine('Join failed', level, newestFormat)
-    })
+    }
+    for (const host of near) assert.equal(await host.get(`first-${host.name}`), `first-${host.name}`)
+    await exerciseAll(near, far, 'second')
+    await versionsAgree()
   })
-}
+})

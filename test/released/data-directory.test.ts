@@ -1,25 +1,16 @@
-/**
- * The data directory of a server that a released build has written: today's build goes on with it, and the released one after
- * it, until the level of the cluster rises (`registry/src/format-versions.ts`).
- */
+/** Today's build continues with the data directory of the previous release, and the previous release continues with it after a rollback. */
 import assert from 'node:assert/strict'
-import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs'
-import { connect } from 'node:net'
-import { dirname, join } from 'node:path'
+import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { crc32 } from 'node:zlib'
-import { newestFormat } from '../../registry/src/format-versions.ts'
-import { formerText } from '../../registry/test/conformance/later/later-answers.ts'
 import { Cluster, type Host, Process, until } from '../../registry/test/processes/cluster.ts'
 import { presentAgent } from '../../registry/test/processes/program.ts'
-import { releasedAgent } from './program.ts'
-import { releases } from './releases.ts'
+import { previousAgent } from './program.ts'
+import { causeSnapshot } from './sample-data.ts'
 
 const firstKey = 'pUqJrVyVRj5jsiYEkM/tFQYfWyJIv4s3XkvDwy7Cu5s='
 const secondKey = 'HS5lJ+XuTlYKWaeGYyG+/A=='
-/** A server takes a snapshot of its state after this many writes. */
-const snapshotEntries = 8192
-const connections = 32
 
 const service = (name: string, Check: object, more = {}) => ({ Name: name, Port: 80, Check, ...more })
 /** Nobody answers there. */
@@ -122,11 +113,7 @@ type Answers = Record<string, string>
  */
 async function answersOf(host: Host): Promise<Answers> {
   const answers = reads.map(async (path) => {
-    // Today's answers have more fields.
-    const told = formerText(path, await ask(host, 'GET', path))
-      // The two builds name other versions of Consul, so each writes its own node and the service `consul` again.
-      .replace(/("Meta":\{"consul-network-segment":""\},"CreateIndex":\d+,"ModifyIndex"):\d+/g, '$1')
-      .replace(/("consul":\{"ID":"consul",.*?"ModifyIndex"):\d+/, '$1')
+    const told = (await ask(host, 'GET', path))
       .replace(/"Output":"(?!slow)([^"\\]|\\.)*"/g, '"Output"')
       .replace(/("Output",(?:[^{}]|\{\})*?"ModifyIndex"):\d+/g, '$1')
     return [path, told.replace(/[A-Za-z0-9+/=]{100,}/g, (long) => `${long.length} characters, CRC ${crc32(long)}`)]
@@ -167,25 +154,6 @@ function registrationsOf({ dataDir }: Host): Record<string, string> {
   )
 }
 
-/** A checksum of each file of the data directory. The socket that a killed process has left is none. */
-function filesOf({ dataDir }: Host): Record<string, number> {
-  const entries = readdirSync(dataDir, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile())
-  const paths = entries.map(({ parentPath, name }) => join(parentPath, name)).sort()
-  return Object.fromEntries(paths.map((path) => [path, crc32(readFileSync(path))]))
-}
-
-/** All requests at once on one connection, so that the disk is asked only a few times. */
-async function writeOften({ address }: Host, count: number): Promise<void> {
-  const socket = connect(8500, address)
-  socket.write(`PUT /v1/kv/often HTTP/1.1\r\nHost: ${address}\r\nContent-Length: 1\r\n\r\nx`.repeat(count))
-  let answers = ''
-  for await (const bytes of socket) {
-    answers += bytes
-    if (answers.split('HTTP/1.1 200 ').length > count) return
-  }
-  assert.fail(`the connection ended after ${answers}`)
-}
-
 async function writeEverything(host: Host): Promise<void> {
   for (const [target, body] of writes) await ask(host, 'PUT', target, body)
   const { ID } = JSON.parse(await ask(host, 'PUT', '/v1/session/create', { Name: 's', TTL: '24h', Behavior: 'delete' }))
@@ -210,101 +178,52 @@ async function writeEverything(host: Host): Promise<void> {
   await until('the coordinate', async () => (await ask(host, 'GET', '/v1/coordinate/node/outside')) !== '')
 }
 
-for (const { commit, level } of releases) {
-  describe(`the data directory of ${commit}`, () => {
-    const cluster = new Cluster(1)
-    const [host] = cluster.hosts as [Host]
-    const released = releasedAgent(commit)
-    after(async () => {
-      await cluster.end()
-      rmSync(dirname(released), { recursive: true })
+describe('the data directory of the previous release', () => {
+  const cluster = new Cluster(1)
+  const [host] = cluster.hosts as [Host]
+  after(() => cluster.end())
+
+  const start = async (build: 'previous' | 'today') => {
+    const own = [`-node=${host.name}`, `-bind=${host.address}`, `-client=${host.address}`, '-dns-port=-1']
+    const more = ['-server', '-bootstrap', '-enable-script-checks', `-encrypt=${firstKey}`]
+    const words = ['agent', ...own, `-data-dir=${host.dataDir}`, ...more]
+    // The check of a container must not reach the Docker engine of this machine.
+    const environment = { DOCKER_HOST: `unix://${cluster.folder}/docker.sock` }
+    const agent = build === 'today' ? presentAgent : previousAgent()
+    host.process = new Process([agent, ...words], process.execPath, environment)
+    await until('a leader', async () => (await host.leader()) !== '')
+  }
+
+  it("is read by today's build, and by the previous release again", async () => {
+    await start('previous')
+    await causeSnapshot(host)
+    await ask(host, 'POST', '/v1/operator/keyring', { Key: secondKey })
+    await ask(host, 'PUT', '/v1/operator/keyring', { Key: secondKey })
+    await ask(host, 'POST', '/v1/query', {
+      Name: 'find',
+      Service: { Service: 'web', Near: '_agent' },
+      DNS: { TTL: '5s' },
     })
+    await writeEverything(host)
+    const before = await answersOf(host)
+    const registrations = registrationsOf(host)
+    const archive = await archiveOf(host)
+    await host.process?.signal('SIGKILL')
 
-    const launch = (build: 'released' | 'today') => {
-      const own = [`-node=${host.name}`, `-bind=${host.address}`, `-client=${host.address}`, '-dns-port=-1']
-      const more = ['-server', '-bootstrap', '-enable-script-checks', `-encrypt=${firstKey}`]
-      const words = ['agent', ...own, `-data-dir=${host.dataDir}`, ...more]
-      // The check of a container must not reach the Docker engine of this machine.
-      const environment = { DOCKER_HOST: `unix://${cluster.folder}/docker.sock` }
-      const agent = build === 'today' ? presentAgent : released
-      host.process = new Process([agent, ...words], process.execPath, environment)
-      return host.process
-    }
-    const start = async (build: 'released' | 'today') => {
-      launch(build)
-      await until('a leader', async () => (await host.leader()) !== '')
-    }
+    await start('today')
+    await expectAnswers(host, before)
+    await ask(host, 'PUT', '/v1/snapshot', archive)
+    await expectAnswers(host, before, withoutIndexes)
+    await writeEverything(host)
+    assert.deepEqual(registrationsOf(host), registrations)
+    const now = await answersOf(host)
+    const archiveNow = await archiveOf(host)
+    await host.process?.signal('SIGKILL')
 
-    it("is read by today's build, and by the released one again", async () => {
-      await start('released')
-      await Promise.all(Array.from({ length: connections }, () => writeOften(host, snapshotEntries / connections)))
-      // The text of a released build never changes.
-      await host.process?.shows(/Snapshot to \d+ complete/)
-      await ask(host, 'POST', '/v1/operator/keyring', { Key: secondKey })
-      await ask(host, 'PUT', '/v1/operator/keyring', { Key: secondKey })
-      await ask(host, 'POST', '/v1/query', {
-        Name: 'find',
-        Service: { Service: 'web', Near: '_agent' },
-        DNS: { TTL: '5s' },
-      })
-      await writeEverything(host)
-      const before = await answersOf(host)
-      const registrations = registrationsOf(host)
-      const archive = await archiveOf(host)
-      await host.process?.signal('SIGKILL')
-
-      await start('today')
-      await expectAnswers(host, before)
-      await ask(host, 'PUT', '/v1/snapshot', archive)
-      await expectAnswers(host, before, withoutIndexes)
-      await writeEverything(host)
-      assert.deepEqual(registrationsOf(host), registrations)
-      const now = await answersOf(host)
-      const archiveNow = await archiveOf(host)
-      const newer = { Ports: [{ Name: 'http', Port: 8080 }], SocketPath: '/run/s', Locality: { Region: 'eu' } }
-      await ask(host, 'PUT', '/v1/agent/service/register', { Name: 'newer', ...newer })
-      await host.process?.signal('SIGKILL')
-
-      await start('released')
-      assert.equal((await host.json<{ Port: number }>('/v1/agent/service/newer')).Port, 8080)
-      await ask(host, 'PUT', '/v1/agent/service/deregister/newer')
-      await expectAnswers(host, now)
-      await ask(host, 'PUT', '/v1/snapshot', archiveNow)
-      await expectAnswers(host, now, withoutIndexes)
-      await host.process?.signal('SIGKILL')
-    })
-
-    if (level === newestFormat) return
-
-    it('is refused by the released build once the level has risen, and stays as it is; an archive brings the state back', async () => {
-      await start('today')
-      assert.deepEqual(JSON.parse(await ask(host, 'PUT', '/v1/rollcall/levels/raise')), { Level: newestFormat })
-      await ask(
-        host,
-        'PUT',
-        '/v1/kv/binary',
-        Uint8Array.from({ length: 256 }, (_, at) => 255 - at),
-      )
-      // Sessions end with the node that has them: an empty data directory makes another one.
-      await ask(host, 'DELETE', '/v1/kv/lock/?recurse')
-      const shared = ({ '/v1/kv/?recurse': keys, '/v1/query': queries, '/v1/catalog/node/outside': node }: Answers) =>
-        withoutIndexes({ keys: keys!, queries: queries!, node: node! })
-      const answers = await answersOf(host)
-      const archive = await archiveOf(host)
-      await host.process?.signal('SIGKILL')
-      const files = filesOf(host)
-      const refusing = launch('released')
-      assert.equal((await refusing.ended).code, 1)
-      assert.match(
-        refusing.output,
-        new RegExp(`raft/wal/\\d+\\.wal has format ${newestFormat}, .* understands format ${level}\\b`),
-      )
-      assert.deepEqual(filesOf(host), files)
-
-      rmSync(host.dataDir, { recursive: true })
-      await start('released')
-      await ask(host, 'PUT', '/v1/snapshot', archive)
-      await expectAnswers(host, answers, shared)
-    })
+    await start('previous')
+    await expectAnswers(host, now)
+    await ask(host, 'PUT', '/v1/snapshot', archiveNow)
+    await expectAnswers(host, now, withoutIndexes)
+    await host.process?.signal('SIGKILL')
   })
-}
+})

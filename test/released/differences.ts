@@ -3,6 +3,13 @@
 /** In a recording, stands for any text that is not empty. */
 export const someText = '<text>'
 
+/** An entry of `corrections.json` or `scenario-corrections.json`: a difference that is intended. */
+export interface Correction {
+  /** The beginning of the difference's text. */
+  at: string
+  reason: string
+}
+
 export const isObject = (value: unknown): value is Record<string, unknown> =>
   typeof value === 'object' && value !== null && !Array.isArray(value)
 

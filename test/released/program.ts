@@ -1,54 +1,40 @@
-/** The programs of a released commit, so that tests can run them beside today's. */
+/** The programs of the previous release, so that tests can run them beside today's. */
 import { execFileSync } from 'node:child_process'
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { dirname, join } from 'node:path'
+import { join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
-import { recordedFile } from './releases.ts'
+import { previousRelease, recordedFile } from './releases.ts'
 
-/** Unpacks the agent of a released commit into a folder of its own, and returns its path. */
-export function releasedAgent(commit: string): string {
-  // The images of the first release were recorded without the agent.
-  if (existsSync(recordedFile(commit, 'registry.mjs.gz'))) return unpacked(commit, 'registry.mjs')
-  const folder = temporaryFolder()
-  const archive = recordedFile(commit, 'images.tar.gz')
-  execFileSync('tar', [
-    '-xzf',
-    archive,
-    '-C',
-    folder,
-    '--strip-components=1',
-    'dist/registry.mjs',
-    'dist/registry-parts',
-  ])
-  return join(folder, 'registry.mjs')
+/** The path of the previous release's agent, as a module for Node. The first call unpacks it into `.cache`. */
+export function previousAgent(): string {
+  const { commit } = previousRelease
+  const cache = join(import.meta.dirname, '../../.cache/released')
+  const folder = join(cache, commit)
+  if (!existsSync(folder)) {
+    mkdirSync(cache, { recursive: true })
+    // Test files run side by side: the others wait for the first.
+    const unpack = '[ -d "$0" ] || { mkdir -p "$0.part" && tar -xzf "$1" -C "$0.part" dist && mv "$0.part" "$0"; }'
+    execFileSync('flock', [join(cache, 'lock'), 'sh', '-c', unpack, folder, recordedFile(commit, 'images.tar.gz')])
+  }
+  return join(folder, 'dist/registry.mjs')
 }
 
-/** The interface that `store/store.ts` has both in a released commit and today. */
-export interface ReleasedStore {
+/** The interface of `store/store.ts` in the previous release. */
+export interface PreviousStore {
   Store: new () => {
     apply(index: number, data: Uint8Array): unknown
     snapshot(): Iterable<Uint8Array>
     restore(chunks: Iterable<Uint8Array>): void
   }
-  encodeCommand(command: object, from: undefined, level: number): Uint8Array
+  encodeCommand(command: object, from: unknown, level: number): Uint8Array
   decodeCommand(data: Uint8Array): object
 }
 
-/** The replicated state of a released commit. */
-export async function releasedStore(commit: string): Promise<ReleasedStore> {
-  const path = unpacked(commit, 'store.mjs')
-  try {
-    return await import(path)
-  } finally {
-    rmSync(dirname(path), { recursive: true })
-  }
-}
-
-const temporaryFolder = (): string => mkdtempSync(join(tmpdir(), 'rollcall-released-'))
-
-function unpacked(commit: string, name: string): string {
-  const path = join(temporaryFolder(), name)
-  writeFileSync(path, gunzipSync(readFileSync(recordedFile(commit, `${name}.gz`))))
-  return path
+/** The replicated state of the previous release. */
+export async function previousStore(): Promise<PreviousStore> {
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'rollcall-released-'))
+  const path = join(folder.path, 'store.mjs')
+  writeFileSync(path, gunzipSync(readFileSync(recordedFile(previousRelease.commit, 'store.mjs.gz'))))
+  return await import(path)
 }

@@ -18,7 +18,7 @@ import type {
   RecordedService,
 } from './recorded-deployment.ts'
 import { recordFiles } from './recorded-files.ts'
-import { recordedFile, releases } from './releases.ts'
+import { previousRelease, recordedFile } from './releases.ts'
 
 /** restic creates 256 of these directories, and needs none that is empty. */
 export const packDirectory = /\/data\/[\da-f]{2}$/
@@ -30,8 +30,8 @@ export class ProjectRecorder {
 
   /** @param fileName of the recording, in the release's directory */
   constructor(project: Project, commit: string, fileName: string) {
-    if (!releases.some((release) => release.commit === commit))
-      throw new Error(`expected a commit that record.ts has recorded, received "${commit}"`)
+    if (commit !== previousRelease.commit)
+      throw new Error(`expected the commit that record.ts has recorded last, received "${commit}"`)
     if (spawnSync('nft', ['--version']).error) throw new Error('the recording needs nft; install the package nftables')
     this.#project = project
     this.#cluster = project.cluster

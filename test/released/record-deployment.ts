@@ -16,7 +16,7 @@ const cluster = new DeployCluster('record')
 const project = new RecoverableProject(cluster, 'shop', '1h')
 const recorder = new ProjectRecorder(project, commit, 'deployment.json')
 try {
-  await project.deployWith(commit)
+  await project.setUp()
   project.assertRows()
   const password = await cluster.type('docker rollcall backup password')
   const deployment: RecordedDeployment = {

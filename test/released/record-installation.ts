@@ -17,7 +17,7 @@ const cluster = new LaptopCluster('record-init')
 const unit = new ReleasedUnit(cluster)
 const recorder = new ProjectRecorder(unit, commit, 'installation.json')
 try {
-  await unit.setUpHosts(commit, cluster.httpsInit.replace(`root@${witness}`, '--witness $&'))
+  await unit.setUpHosts(cluster.httpsInit.replace(`root@${witness}`, '--witness $&'))
   for (const host of names) limitRoom(cluster.hosts, host)
   // With these settings, neither a backup nor the job runs while the files are read.
   await unit.deploy({ schedule: '@daily', failover: { backup: '1h', 'max-data-loss': '3h', 'keep-backups': '14d' } })

@@ -1,19 +1,21 @@
 /**
- * Records what a release offers, for the tests in this folder to hold later builds to. In a clean checkout of the released commit:
+ * Records what a release offers, for the tests in this folder to hold later builds to, and deletes the programs of the release
+ * before it. In a clean checkout of the released commit:
  *
  *   scripts/node.sh node test/released/record.ts COMMIT
  */
 
 import { execFileSync } from 'node:child_process'
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { gzipSync } from 'node:zlib'
 import { build } from 'esbuild'
 import { rollcallVersion } from '../../registry/src/api/versions.ts'
 import { newestFormat } from '../../registry/src/format-versions.ts'
 import { answers, containersRegistered, labelsRegistered, settingsShown } from './behaviour.ts'
 import { recordTypes } from './package-types.ts'
-import { releasedAgent } from './program.ts'
+import { recordAgents } from './record-agents.ts'
+import { recordedFile, releases } from './releases.ts'
 import { play } from './scenario.ts'
 import { scenarios } from './scenarios.ts'
 import { type Surface, surfaceOf, userScripts } from './surface.ts'
@@ -50,10 +52,18 @@ shell(
 )
 // The npm package, with which `test/docker/deploy/released-unit.ts` sets up hosts.
 shell('"$1" scripts/packages/npm-package.ts "$2" && mv "$2"/rollcall-*.tgz "$2/package.tgz"', process.execPath, folder)
-const agent = releasedAgent(commit)
+const agent = join(root, 'dist/registry.mjs')
 for (const [name, scenario] of Object.entries(scenarios)) write(name, await play(scenario, agent))
-rmSync(dirname(agent), { recursive: true })
+await recordAgents(join(folder, 'agents'))
+for (const release of releases) if (release.commit !== commit) keepOnlyStoredData(release.commit)
 process.exit(0)
+
+function keepOnlyStoredData(earlierCommit: string): void {
+  const storedData = ['release.json', 'agents', 'deployment.json', 'installation.json']
+  for (const name of readdirSync(join(import.meta.dirname, earlierCommit))) {
+    if (!storedData.includes(name)) rmSync(recordedFile(earlierCommit, name), { recursive: true })
+  }
+}
 
 /** Leaves out the tools for development, and the variables of scripts that neither the manual nor a Compose file names. */
 function forUsers({ scripts, environment, ...rest }: Surface): Surface {

@@ -1,11 +1,8 @@
-/** A cluster of a released build gets today's, host by host, while clients use it. `scripts/bench/upgrades.ts` measures the same. */
+/** A cluster of the previous release gets today's, host by host, while clients use it. `scripts/bench/upgrades.ts` measures the same. */
 import assert from 'node:assert/strict'
-import { rmSync } from 'node:fs'
-import { dirname } from 'node:path'
 import type { Host } from '../../registry/test/processes/cluster.ts'
 import { presentAgent } from '../../registry/test/processes/program.ts'
-import { releasedAgent } from './program.ts'
-import { releases } from './releases.ts'
+import { previousAgent } from './program.ts'
 import { UpgradedCluster, type UpgradeReport } from './rolling-upgrade.ts'
 
 function expectNothingNoticed({ lost, doubleLocks, failed, dnsFailed, missedChange }: UpgradeReport): void {
@@ -40,52 +37,42 @@ describe('a cluster of the present build', () => {
   })
 })
 
-for (const { commit } of releases) {
-  describe(`three servers of ${commit} get the present build while clients use them`, () => {
-    let former: string
-    let cluster: UpgradedCluster
-    before(async () => {
-      former = releasedAgent(commit)
-    })
-    after(() => rmSync(dirname(former), { recursive: true, force: true }))
-    beforeEach(async () => {
-      cluster = new UpgradedCluster(3, 0)
-      await cluster.begin(former)
-    })
-    afterEach(() => cluster.end())
-
-    /** The first leader, and the other two. */
-    async function roles(): Promise<[Host, Host, Host]> {
-      const leader = await cluster.leader()
-      const [one, other] = cluster.hosts.filter((host) => host !== leader) as [Host, Host]
-      return [leader, one, other]
-    }
-
-    async function* replacing(hosts: readonly Host[]) {
-      for (const host of hosts) yield { host, bundle: presentAgent }
-    }
-
-    it('the leader first', async () => {
-      const [leader, one, other] = await roles()
-      expectNothingNoticed(await cluster.upgrade(replacing([leader, one, other])))
-    })
-
-    // The other orders run for the oldest release, which differs most from the present build.
-    if (commit !== releases[0]?.commit) return
-
-    it('the leader between the others', async () => {
-      const [leader, one, other] = await roles()
-      expectNothingNoticed(await cluster.upgrade(replacing([one, leader, other])))
-    })
-
-    it('the leader last, after one host was put back to the former build and got the present one again', async () => {
-      const [leader, one, other] = await roles()
-      async function* order() {
-        yield { host: one, bundle: presentAgent }
-        yield { host: one, bundle: former }
-        yield* replacing([one, other, leader])
-      }
-      expectNothingNoticed(await cluster.upgrade(order()))
-    })
+describe('three servers of the previous release get the present build while clients use them', () => {
+  let cluster: UpgradedCluster
+  beforeEach(async () => {
+    cluster = new UpgradedCluster(3, 0)
+    await cluster.begin(previousAgent())
   })
-}
+  afterEach(() => cluster.end())
+
+  /** The first leader, and the other two. */
+  async function roles(): Promise<[Host, Host, Host]> {
+    const leader = await cluster.leader()
+    const [one, other] = cluster.hosts.filter((host) => host !== leader) as [Host, Host]
+    return [leader, one, other]
+  }
+
+  async function* replacing(hosts: readonly Host[]) {
+    for (const host of hosts) yield { host, bundle: presentAgent }
+  }
+
+  it('the leader first', async () => {
+    const [leader, one, other] = await roles()
+    expectNothingNoticed(await cluster.upgrade(replacing([leader, one, other])))
+  })
+
+  it('the leader between the others', async () => {
+    const [leader, one, other] = await roles()
+    expectNothingNoticed(await cluster.upgrade(replacing([one, leader, other])))
+  })
+
+  it('the leader last, after one host was rolled back and upgraded again', async () => {
+    const [leader, one, other] = await roles()
+    async function* order() {
+      yield { host: one, bundle: presentAgent }
+      yield { host: one, bundle: previousAgent() }
+      yield* replacing([one, other, leader])
+    }
+    expectNothingNoticed(await cluster.upgrade(order()))
+  })
+})

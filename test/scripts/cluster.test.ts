@@ -29,8 +29,7 @@ import { upgradeObstacle } from '../../scripts/installer/lib/upgrade-check.ts'
 import { root } from '../architecture/source.ts'
 import { byEffort } from '../effort.ts'
 import { assertMentions } from '../mentions.ts'
-import { releasedAgent } from '../released/program.ts'
-import { releases } from '../released/releases.ts'
+import { previousAgent } from '../released/program.ts'
 import { matchSnapshot } from '../snapshot.ts'
 import { agentEnvironment } from './agent/exec-server.ts'
 import { installerCall } from './installer-process.ts'
@@ -242,23 +241,20 @@ describe('a program of the installer', () => {
   })
 })
 
-for (const commit of byEffort([undefined], [undefined, ...releases.map((each) => each.commit)])) {
-  describe(`the commands of the installer, with agents of ${commit ?? 'these sources'}`, () => {
+for (const build of byEffort(['these sources'], ['these sources', 'the previous release'])) {
+  describe(`the commands of the installer, with agents of ${build}`, () => {
     const cluster = new Cluster(3)
     const [first, second, third] = cluster.hosts as [Host, Host, Host]
     const at: Ask = async (question, args) =>
       ask(first.address, question, args, await agentEnvironment(`${first.address}:8500`))
     const start = (host: Host) => host.start('-server', '-bootstrap-expect=3', `-retry-join=${first.address}`)
     before(async () => {
-      const bundle = commit && releasedAgent(commit)
+      const bundle = build === 'the previous release' ? previousAgent() : undefined
       for (const host of cluster.hosts) host.bundle = bundle
       start(first)
       await until('an agent', () => first.members())
     })
-    after(async () => {
-      await cluster.end()
-      if (first.bundle) rmSync(dirname(first.bundle), { recursive: true })
-    })
+    after(() => cluster.end())
 
     const stateOfFirst = (joins: boolean) =>
       at('await-member', { host: first.name, joins, expectedServers: 3, wasConnected: false })

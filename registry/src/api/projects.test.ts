@@ -1,9 +1,5 @@
 import assert from 'node:assert/strict'
-import { execFileSync } from 'node:child_process'
-import { join } from 'node:path'
-import { runInThisContext } from 'node:vm'
 import { assertMentions } from '../../../test/mentions.ts'
-import { recordedFile } from '../../../test/released/releases.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
 import { metadataError } from '../http/json/registration.ts'
 import { destinationLines, projectOverviews } from './project-text.ts'
@@ -138,30 +134,19 @@ describe('projects that span hosts', () => {
   })
 })
 
-describe('the Meta of projects during an upgrade from 8212a65c', () => {
-  /** Loads a part of the release's bundle. */
-  function releasedPart(name: string): Record<string, unknown> {
-    const args = ['-xzOf', recordedFile('8212a65c', 'images.tar.gz'), join('dist/registry-parts', name)]
-    const exported: Record<string, unknown> = {}
-    const define = (getters: Record<string, () => unknown>) => {
-      for (const [key, get] of Object.entries(getters)) exported[key] = get()
-    }
-    runInThisContext(execFileSync('tar', args, { encoding: 'utf8' }))(releasedPart, {}, '', define)
-    return exported
-  }
+describe('the text of projects in Meta', () => {
   const app = container('host1', 'app', ['blog_admin', 'blog_front'], { address: '10.212.2.1' })
   const db = container('host1', 'db', ['blog_inner!'], { ...stopped, nameFault: 'ndots' })
   const expected = { host: 'host1', projects: ['blog', 'forum'], containers: [db, app] }
 
-  it('is read by the release without ids and further addresses', () => {
+  it('keeps ids and further addresses', () => {
     const networks = app.networks.map((each, at) => (at === 0 ? each : { ...each, address: '10.212.2.2' }))
     const containers = [db, { ...app, id: '0123456789ab', networks }]
     const { meta } = projectMeta(expected.projects, containers)
     assert.deepEqual(readProjects('host1', meta), { ...expected, containers })
-    assert.deepEqual((releasedPart('65.js').readProjects as typeof readProjects)('host1', meta), expected)
   })
 
-  it('is read as the release writes it', () => {
+  it('is read without ids and further addresses', () => {
     const text = 'blog forum;blog ~-db-1 stopped ndots ~_inner@db;blog ~-app-1 10.212.2.1 - ~_admin=app ~_front=app'
     assert.deepEqual(readProjects('host1', { 'projects-1': text }), expected)
   })

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { Resolver } from 'node:dns/promises'
-import { releasedAgent } from '../../../test/released/program.ts'
+import { previousAgent } from '../../../test/released/program.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
 import { Cluster, type Host, Process, until } from './cluster.ts'
 
@@ -30,7 +30,7 @@ describe('dns-standby answers for an agent that is being replaced', () => {
 
   it('with the options of an agent and the state of its cluster, when that is gone', async () => {
     const [only] = cluster.hosts as [Host]
-    only.bundle = releasedAgent('4f57c02')
+    only.bundle = previousAgent()
     only.start('-server', '-bootstrap', '-domain=corp')
     await cluster.settled()
     await only.http('PUT', '/v1/agent/service/register', web('192.0.2.80'))

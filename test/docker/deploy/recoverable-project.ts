@@ -1,5 +1,5 @@
 /**
- * The project of `released-project.ts` with two revisions, backups and an armed standby, for release 0.7.0 and later. The recorder and the
+ * The project of `released-project.ts` with two revisions, backups and an armed standby. The recorder and the
  * upgrade test share this project. `db` is backed up once on host2 in revision 1, and twice on host3 in revision 2. Its last row is in no backup.
  */
 import assert from 'node:assert/strict'

@@ -1,6 +1,6 @@
 /**
- * A project that the plugin of a released commit deploys to hosts of that commit. `db` has a volume, ./data and a secret, and is moved
- * from host2 to host3. `web` runs on each host, with a read-only directory. `recoverable-project.ts` adds backups and a standby.
+ * A project that the plugin of the previous release deploys to hosts of that release. `db` has a volume, ./data and a secret.
+ * `web` runs on each host, with a read-only directory. `recoverable-project.ts` adds backups and a standby.
  */
 import assert from 'node:assert/strict'
 import { copyHostFiles, type HostName, names } from '../hosts.ts'
@@ -12,19 +12,19 @@ type Build = 'released' | 'built'
 
 const images = ['registry', 'registrator', 'network']
 
-export class ReleasedProject extends Project {
+export abstract class ReleasedProject extends Project {
   /** The rows that the database must have. */
   rows: readonly string[] = []
 
   /** Starts the cluster, and deploys the project. */
-  async deployWith(commit: string): Promise<void> {
+  async setUp(): Promise<void> {
     const { cluster } = this
     await cluster.startHosts()
-    buildReleasedImages(cluster.hosts, commit, images)
+    buildReleasedImages(cluster.hosts, images)
     for (const host of names) {
       this.#tagImages(host, 'latest', 'built')
       this.#tagImages(host, 'released', 'latest')
-      copyReleasedComposeFiles(cluster.hosts, commit, cluster.network.script(host, '..'))
+      copyReleasedComposeFiles(cluster.hosts, cluster.network.script(host, '..'))
     }
     await cluster.network.join()
     await this.usePlugin('released')
@@ -33,15 +33,7 @@ export class ReleasedProject extends Project {
     await this.deploy()
   }
 
-  protected async deploy(): Promise<void> {
-    this.place({ db: 'host2' })
-    await this.compose('up -d --wait')
-    this.addRow()
-    this.place({})
-    await this.compose('up -d --wait')
-    await this.moveDatabase('host3')
-    this.addRow()
-  }
+  protected abstract deploy(): Promise<void>
 
   /** Installs a plugin in the user's directory, which Docker prefers to the plugin that join.sh installs. */
   async usePlugin(build: Build): Promise<void> {

@@ -1,11 +1,11 @@
 /**
- * A site with `x-rollcall`, a scheduled job and alerts, on hosts that the npm package of release 0.9.0 or later has set up. The recorder
+ * A site with `x-rollcall`, a scheduled job and alerts, on hosts that the npm package of the previous release has set up. The recorder
  * and the upgrade test share this project. `web` stores uploads in a write-once volume, `db` is Redis, and the job `report` appends a line to
  * ./reports/runs.
  */
 import assert from 'node:assert/strict'
 import { dataUnit, type Ownership } from 'registry/ownership'
-import { recordedFile } from '../../released/releases.ts'
+import { previousRelease, recordedFile } from '../../released/releases.ts'
 import { AlertReceiver } from '../alert-receiver.ts'
 import { untilMirrored } from '../failover/mirror.ts'
 import { ownershipOf, untilOwnership } from '../failover/worker.ts'
@@ -41,10 +41,10 @@ export class ReleasedUnit extends Project {
   }
 
   /** Runs the release's `init` and `notify`. @param init the command line */
-  async setUpHosts(commit: string, init: string = this.cluster.httpsInit): Promise<void> {
+  async setUpHosts(init: string = this.cluster.httpsInit): Promise<void> {
     const { cluster, alerts } = this
     await cluster.setUpWithAcme()
-    await cluster.install(recordedFile(commit, 'package.tgz'))
+    await cluster.install(recordedFile(previousRelease.commit, 'package.tgz'))
     await cluster.operate(init)
     await alerts.start()
     await cluster.type(`docker rollcall notify --heartbeat ${alerts.heartbeatUrl} ${alerts.url}`)

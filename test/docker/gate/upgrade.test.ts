@@ -3,13 +3,11 @@ import assert from 'node:assert/strict'
 import type { JobState } from 'registry/scheduled-jobs'
 import { rollcallVersion } from 'registry/versions'
 import { assertMentions } from '../../mentions.ts'
-import { releases } from '../../released/releases.ts'
+import { previousRelease } from '../../released/releases.ts'
 import { ReleasedUnit } from '../deploy/released-unit.ts'
 import { mirrorOn } from '../failover/mirror.ts'
 import { type HostName, names, skipAfterFailure, until } from '../hosts.ts'
 import { LaptopCluster } from '../laptop-cluster.ts'
-
-const { commit, version } = releases.at(-1)!
 
 describe('an upgrade from the last release', () => {
   const cluster = new LaptopCluster('last-release')
@@ -28,7 +26,7 @@ describe('an upgrade from the last release', () => {
     return new Set(names.flatMap((host) => hosts.type(host, `docker inspect -f '${format}' ${containers}`).split('\n')))
   }
   skipAfterFailure()
-  before(() => site.setUpHosts(commit))
+  before(() => site.setUpHosts())
   after(() => cluster.stop())
 
   /** Runs the work under visitors, and asserts that the site then has every acknowledged upload. */
@@ -82,7 +80,7 @@ describe('an upgrade from the last release', () => {
   }
 
   it('begins with a site whose mirror has a file with two names that has changed in place', async () => {
-    assert.equal(await cluster.type('docker rollcall version'), version)
+    assert.equal(await cluster.type('docker rollcall version'), previousRelease.version)
     await site.deploy({ schedule: '* * * * *' })
     inDatabase('head -c 20M /dev/urandom >/data/table; ln /data/table /data/link')
     await site.backUp()

@@ -1,23 +1,27 @@
-/** Today's build takes over the revisions, the backups and the standby of release 1091602b. The tests depend on their order. */
+/** Today's build takes over the revisions, the backups and the standby of the previous release. The tests depend on their order. */
 import assert from 'node:assert/strict'
 import { existsSync, readdirSync, rmSync } from 'node:fs'
 import { rollcallVersion } from 'registry/versions'
 import { assertMentions } from '../../mentions.ts'
+import { previousRelease } from '../../released/releases.ts'
 import { DeployCluster } from '../deploy/cluster.ts'
 import { RecoverableProject } from '../deploy/recoverable-project.ts'
 import { ownershipOf, untilOwnership } from '../failover/worker.ts'
 import { type HostName, skipAfterFailure, until } from '../hosts.ts'
 
-describe('a project with backups and a standby that 1091602b has deployed', () => {
+describe('a project with backups and a standby that the previous release has deployed', () => {
   const cluster = new DeployCluster('upgrade-recovery')
   const project = new RecoverableProject(cluster, 'shop', '1m')
   skipAfterFailure()
-  before(() => project.deployWith('1091602b'))
+  before(() => project.setUp())
   after(() => project.stop())
 
   async function usePlugin(build: 'released' | 'built'): Promise<void> {
     await project.usePlugin(build)
-    assert.equal(await cluster.type('docker rollcall version'), build === 'built' ? rollcallVersion : '0.7.0')
+    assert.equal(
+      await cluster.type('docker rollcall version'),
+      build === 'built' ? rollcallVersion : previousRelease.version,
+    )
   }
 
   function assertRuns(version: number, host: HostName): void {
@@ -137,15 +141,14 @@ describe('a project with backups and a standby that 1091602b has deployed', () =
     await project.untilArmed('host2')
   })
 
-  it('changes from labels to x-rollcall, after which the released plugin changes nothing', async () => {
+  it('changes from labels to x-rollcall, after which the released plugin keeps the containers', async () => {
     await usePlugin('built')
     project.write('compose.override.yml', { 'x-rollcall': { failover: true } })
     await project.compose('up -d --wait')
     await untilOwnership(cluster, 'shop/_data', { owner: 'host2', isArmed: true })
     const before = project.containers()
     await usePlugin('released')
-    for (const words of ['up -d --force-recreate', 'down'])
-      assertMentions(await project.refused(words), 'Upgrade docker-rollcall')
+    await project.compose('up -d --wait')
     assert.deepEqual(project.containers(), before)
     assertRuns(3, 'host2')
   })

@@ -1,5 +1,5 @@
 /**
- * Three voters of the released commit 8212a65c are upgraded, move into the tunnel, and are upgraded there. The other hosts write
+ * Three voters of the previous release are upgraded, move into the tunnel, and are upgraded there. The other hosts write
  * meanwhile. The tests depend on their order.
  */
 import assert from 'node:assert/strict'
@@ -10,7 +10,6 @@ import { changeImages, runningImages, wantedImages } from '../nat/new-images.ts'
 import { PrivateHosts } from '../private-hosts.ts'
 import { buildReleasedImages, copyReleasedComposeFiles } from '../released-images.ts'
 
-const release = '8212a65c'
 const images = ['registry', 'registrator', 'network']
 const network = new PrivateHosts('nat-upgrade')
 const { hosts } = network
@@ -41,33 +40,23 @@ async function withoutFailedWrite(host: HostName, words: string): Promise<string
   return output
 }
 
-function assertRefused(host: HostName, ...facts: [string, ...string[]]): void {
-  const settings = () => hosts.type(host, `cat ${home(host)}/compose/.env`)
-  const before = settings()
-  const { code, output } = hosts.try(host, network.script(host, 'join.sh --tunnel'))
-  assert.equal(code, 1, output)
-  assertMentions(output, ...facts)
-  assert.equal(settings(), before)
-}
-
-describe(`a cluster of ${release} and the tunnel`, () => {
+describe('a cluster of the previous release and the tunnel', () => {
   skipAfterFailure()
   before(async () => {
     network.up()
-    buildReleasedImages(hosts, release, images)
+    buildReleasedImages(hosts, images)
     for (const host of names) {
       tagImages(host, 'latest', 'built')
       tagImages(host, 'released', 'latest')
-      copyReleasedComposeFiles(hosts, release, home(host))
+      copyReleasedComposeFiles(hosts, home(host))
     }
     await network.join()
   })
   after(() => network.down())
 
-  it('keeps its addresses in an upgrade, and refuses --tunnel below level 9', async () => {
+  it('keeps its addresses in an upgrade', async () => {
     for (const host of names) {
       copyHostFiles(home(host))
-      if (host === 'host3') assertRefused(host, 'level 9', 'host3')
       tagImages(host, 'built', 'latest')
       await withoutFailedWrite(host, 'join.sh')
     }
@@ -75,9 +64,6 @@ describe(`a cluster of ${release} and the tunnel`, () => {
       servers(),
       names.map((host) => `${host} ${addresses[host]}:8300 true`),
     )
-    assertRefused('host1', 'level 9', 'levels -raise')
-    const raised = network.registry('host1', 'operator levels -raise')
-    assert.equal(raised.code, 0, raised.output)
   })
 
   it('moves host by host without a failed write, and keeps the subnets, the votes and the MTU', async () => {

@@ -1,5 +1,5 @@
 /**
- * A secured cluster of the released commit 8212a65c, with the private network and a project that spans hosts, is upgraded and then disturbed.
+ * A secured cluster of the previous release, with the private network and a project that spans hosts, is upgraded and then disturbed.
  * Containers talk all the time, and no packet of theirs may reach the switch outside the tunnel. The tests depend on their order.
  */
 import assert from 'node:assert/strict'
@@ -14,7 +14,6 @@ import { startPublicResolver } from '../public-resolver.ts'
 import { buildReleasedImages, copyReleasedComposeFiles } from '../released-images.ts'
 import { type Path, Traffic } from '../traffic.ts'
 
-const release = '8212a65c'
 const images = ['registry', 'registrator', 'network']
 const network = new PrivateHosts('network-upgrade')
 const { hosts } = network
@@ -57,9 +56,11 @@ async function disturb(commands: string[]): Promise<void> {
   }
 }
 
-/** Waits until host1 lists the project's containers with this image, and asserts what-if for the database's host. */
-async function untilProjectListed(image: string): Promise<void> {
-  const expected = ['shop-app-1 host2', 'shop-db-1 host3', 'shop-web-1 host1'].map((each) => `${each} running ${image}`)
+/** Waits until host1 lists the project's containers, and asserts what-if for the database's host. */
+async function untilProjectListed(): Promise<void> {
+  const expected = ['shop-app-1 host2', 'shop-db-1 host3', 'shop-web-1 host1'].map(
+    (each) => `${each} running node:26-bookworm-slim`,
+  )
   await until('the containers are listed, and the only problem is the mix of versions', () => {
     const { Services }: ProjectShape = JSON.parse(network.registry('host1', 'projects -format=json shop').stdout)
     const listed = Services.flatMap(({ Containers }) => Containers)
@@ -79,7 +80,7 @@ async function untilProjectListed(image: string): Promise<void> {
   assertMentions(whatIf.output, 'shop-db')
 }
 
-describe(`the private network of ${release}`, () => {
+describe('the private network of the previous release', () => {
   let resolver: ChildProcess | undefined
   let containers: string[]
   let paths: Path[]
@@ -93,18 +94,17 @@ describe(`the private network of ${release}`, () => {
     network.up()
     resolver = await startPublicResolver(hosts.set)
     await leaks.start()
-    buildReleasedImages(hosts, release, images)
+    buildReleasedImages(hosts, images)
     for (const host of names) {
       tagImages(host, 'latest', 'built')
       tagImages(host, 'released', 'latest')
-      copyReleasedComposeFiles(hosts, release, home(host))
+      copyReleasedComposeFiles(hosts, home(host))
     }
     await network.join('--projects shop')
     await traffic.start()
     paths = await traffic.untilAnswered()
     containers = await traffic.containers()
-    // The release leaks while it starts.
-    leaks.discardStep()
+    leaks.endStep('the setup')
   })
   after(() => {
     resolver?.kill()
@@ -130,16 +130,8 @@ describe(`the private network of ${release}`, () => {
         await assertUndisturbed()
       })
 
-      it(`and lists the project's containers without details after the upgrade of ${host}`, () =>
-        untilProjectListed(''))
+      it(`and lists the project's containers after the upgrade of ${host}`, untilProjectListed)
     }
-
-    it("and lists the project's containers with details after the data format level is raised", async () => {
-      const raised = network.registry('host1', 'operator levels -raise')
-      assert.equal(raised.code, 0, raised.output)
-      await untilProjectListed('node:26-bookworm-slim')
-      await assertUndisturbed()
-    })
 
     for (const [title, ...commands] of restarts) {
       it(`with the same addresses and connections after ${title}`, async () => {

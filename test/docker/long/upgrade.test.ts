@@ -1,5 +1,5 @@
 /**
- * Hosts of release 0.1.0 are upgraded with scripts/join.sh while their containers resolve names. A container's second DNS server says
+ * Hosts of the previous release are upgraded with scripts/join.sh while their containers resolve names. A container's second DNS server says
  * that our names do not exist, as a public one does, so each query that does not reach the host's registry shows.
  */
 
@@ -9,12 +9,12 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { rollcallVersion } from '../../../registry/src/api/versions.ts'
-import { assertMentions } from '../../mentions.ts'
+import { previousRelease } from '../../released/releases.ts'
 import { watchDnsStandby } from '../dns-standby.ts'
 import { addresses, copyHostFiles, type HostName, Hosts, names, until } from '../hosts.ts'
 import { linesMentioning } from '../matching-lines.ts'
 import { startPublicResolver } from '../public-resolver.ts'
-import { buildReleasedImages } from '../released-images.ts'
+import { buildReleasedImages, copyReleasedComposeFiles } from '../released-images.ts'
 
 const hosts = new Hosts('upgrade', 'newest')
 
@@ -36,7 +36,7 @@ const resolving = `
     ask()
   }`
 
-describe('hosts of release 0.1.0', () => {
+describe('hosts of the previous release', () => {
   let folder = ''
   let resolver: ChildProcess | undefined
   const publicQueries: string[] = []
@@ -58,19 +58,20 @@ describe('hosts of release 0.1.0', () => {
     hosts.must(['bash', '-c', 'source scripts/tools/debian.sh && debian_need yes tcpdump:tcpdump'])
     hosts.up()
     hosts.images()
-    const composeFile = buildReleasedImages(hosts, '4f57c02')
+    buildReleasedImages(hosts, ['registry', 'registrator'])
     resolver = await startPublicResolver(hosts.set, undefined, (line) => publicQueries.push(line))
     for (const host of names) {
       const settings = {
         NODE_NAME: host,
         PUBLIC_IP: addresses[host],
+        SERVERS: names.length,
         JOIN_IP: host === 'host1' ? '' : addresses.host1,
         RECURSOR: '10.0.77.1',
         DOCKER_GID: hosts.type(host, 'stat -c %g /var/run/docker.sock'),
         COMPOSE_PROFILES: host === 'host3' ? '' : 'app',
       }
-      mkdirSync(join(home(host), 'compose'), { recursive: true })
-      writeFileSync(join(home(host), 'compose/compose.yml'), composeFile)
+      mkdirSync(home(host))
+      copyReleasedComposeFiles(hosts, home(host))
       const lines = Object.entries(settings).map(([key, value]) => `${key}=${value}\n`)
       writeFileSync(join(home(host), 'compose/.env'), lines.join(''))
       for (const image of ['registry', 'registrator']) {
@@ -118,9 +119,7 @@ describe('hosts of release 0.1.0', () => {
       const assertStandbyAnswered = watchDnsStandby(hosts, host)
       const { code, output } = hosts.try(host, `${home(host)}/scripts/join.sh`)
       assert.equal(code, 0, output)
-      assert.notDeepEqual(linesMentioning(output, 'agent', '0.1.0', rollcallVersion), [], output)
-      assertMentions(output, 'RECURSOR=10.0.77.1')
-      assert.match(hosts.type(host, `cat ${home(host)}/compose/.env`), /^RECURSOR=$/m)
+      assert.notDeepEqual(linesMentioning(output, 'agent', previousRelease.version, rollcallVersion), [], output)
       await assertStandbyAnswered()
       const { Servers } = hosts.get<{ Servers: { Name: string; Healthy: boolean; Voter: boolean }[] }>(
         host,

@@ -1,3 +1,0 @@
-export declare class InvalidConnection extends Error {
-  name: string
-}

@@ -1,1 +1,0 @@
-export declare const isNeverData: (path: string) => boolean

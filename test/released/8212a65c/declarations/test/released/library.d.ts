@@ -1,1 +1,0 @@
-export * from '../../registry/src/cli/client-library.js'

@@ -1,1 +1,0 @@
-export * from '../../registry/src/client/node/client-library.js'
