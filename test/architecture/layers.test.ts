@@ -31,6 +31,7 @@ const registratorImports: Record<string, string[]> = {
 /** The folders of `compose/deploy/src`, from the lowest layer to the highest. */
 const pluginLayers = [
   'model',
+  'migrations',
   'engine',
   'store',
   'helper',

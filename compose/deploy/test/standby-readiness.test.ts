@@ -79,7 +79,7 @@ describe('the checks of a standby', function () {
     await protectWithCertificates()
     const files = bench.contextOf('host2').failoverFiles
     const plan = (await files.plan(`shop.${dataUnit}`)) ?? assert.fail('no plan')
-    await files.savePlan(`shop.${dataUnit}`, { ...plan, format: 2, readOnlyPaths: undefined })
+    await files.savePlan(`shop.${dataUnit}`, { ...plan, readOnlyPaths: undefined } as never)
     await bench.startProcess('host2')
     remove('host2', `${certificates}/site.pem`)
     await bench.pass(5)

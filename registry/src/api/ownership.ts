@@ -40,7 +40,7 @@ export interface Ownership {
   changedAt: Millis
   /** Newest first. */
   takeovers: Takeover[]
-  /** The services of the unit. Only a unit that `x-rollcall` has formed has this field and the following fields. */
+  /** The services of a group, which is a unit of `x-rollcall`. Only a group has this field and the next two fields. */
   members?: string[] | undefined
   /** How long after the owner's last heartbeat the standby takes over. */
   takeoverAfter?: Millis | undefined

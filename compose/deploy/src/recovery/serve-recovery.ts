@@ -13,6 +13,7 @@ import { type CallRequest, dispatch, type Reply, serveCalls } from '../helper/ca
 import type { Channel } from '../helper/channel.ts'
 import { type EmptyDirectory, restoreOwners } from '../helper/moves/empty-directories.ts'
 import { keepDownloadedMount } from '../helper/revisions/revision-directory.ts'
+import type { StoredPlan } from '../migrations/failover-plans.ts'
 import { containersFile } from '../model/backups/backed-up-containers.ts'
 import type { DataSurvey } from '../model/backups/backup-records.ts'
 import type { MountList } from '../model/backups/mount-list.ts'
@@ -29,7 +30,6 @@ import type { DataIdentity, Snapshot } from '../model/backups/snapshots.ts'
 import type { HostDataModes } from '../model/data-modes.ts'
 import type { InspectedVolume, NetworkRequest } from '../model/docker-shapes.ts'
 import { type FailoverPlan, unitNameOf } from '../model/failover/failover-plan.ts'
-import type { StoredPlan } from '../model/failover/released-plan.ts'
 import { type JobPlan, jobPlaceholderOf } from '../model/jobs/job-plan.ts'
 import { union } from '../model/lists.ts'
 import { BackupCounter } from './backups/backup-counter.ts'
@@ -181,7 +181,7 @@ function planOperations(context: RecoveryContext, process: ProcessControl) {
       files.setSwapping(project, false)
       await reconcileProcess()
     }),
-    /** @param plan null ends this host's part in the failover of the service */
+    /** @param plan may come from the plugin of release 0.9.0. null ends this host's part in the failover of the service */
     applyFailover: locked(async (unit: Pick<FailoverPlan, 'project' | 'service'>, plan: StoredPlan | null) => {
       await failoverFiles.savePlan(unitNameOf(unit), plan ?? undefined)
       // The process removes its fence and its placeholder.

@@ -207,7 +207,7 @@ export class RecoveryWorker {
 
   async takeData(plan: PlanWithData, request: TakeoverRequest): Promise<Millis> {
     const at = await this.#standby.take(plan, request)
-    if (plan.unit) await noteSources(this.#context, plan, request.epoch - plan.epoch)
+    if (plan.hasMirror) await noteSources(this.#context, plan, request.epoch - plan.epoch)
     return at
   }
 

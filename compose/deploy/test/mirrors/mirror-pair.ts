@@ -268,6 +268,7 @@ function planOf(paths: readonly string[]): PlanWithData {
     secret: 'secret',
     containers: [{ name: 'shop-db-1', request, injectedFiles: [] }],
     data: { lossMax: 60_000, volumes: [], jobs: [job] },
+    hasMirror: true,
     unit: { members: ['db'] },
   } as unknown as PlanWithData
 }

@@ -82,7 +82,7 @@ export async function plan(cluster: Cluster, args: string[], resources = resourc
       placement: placed[each.service]?.reason ?? null,
       update: policies[each.service]?.order ?? 'recreate',
       backup: backups[each.service] ?? null,
-      failover: plannedFailover(standbys.find(({ service, members = [service] }) => members.includes(each.service))),
+      failover: plannedFailover(standbys.find(({ members }) => members.includes(each.service))),
     }))
     const running = revision ? { number: revision.number, by: revision.by, at: revision.at } : null
     const hasChanges = changeSections(changes.services).length > 0 || changesModes

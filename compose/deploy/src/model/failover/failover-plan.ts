@@ -15,7 +15,10 @@ import { requestedMounts } from '../requested-project.ts'
 import type { InjectedFile } from '../revision.ts'
 import { isSharedMount } from '../shared-data.ts'
 
+export const planFormat = 2
+
 export interface FailoverPlan {
+  format: typeof planFormat
   id: string
   project: string
   /** The name of the unit: the service's name for a single service, and otherwise `dataUnit`. */
@@ -23,6 +26,10 @@ export interface FailoverPlan {
   /** The epoch of the ownership when the plan was made. */
   epoch: number
   isExclusive: boolean
+  /** The least time between the owner's last heartbeat and a takeover. */
+  takeoverAfter: Millis
+  /** Whether the standby keeps a mirror of `data`. */
+  hasMirror: boolean
   /** The containers that this host has now, in the order of their start. Empty except on the owner. */
   containerIds: string[]
   /** The other hosts. The owner lists the standby first, and the other hosts list the owner first. */
@@ -32,10 +39,10 @@ export interface FailoverPlan {
   /** The containers as this host would create them, in the order of their start. Empty without a peer. */
   containers: PlannedContainer[]
   data?: FailoverData | undefined
-  /** Undefined unless `x-rollcall` has formed the unit. */
-  unit?: UnitSettings | undefined
-  /** The read-only paths that this host had when the plan was made. Plans of release 0.8.0 and earlier lack this field. */
-  readOnlyPaths?: ReadOnlyPath[] | undefined
+  /** Only for a group. Release 0.9.0 gives a mirror to each plan that has both this field and `data`. */
+  unit?: GroupSettings | undefined
+  /** The read-only paths that this host had when the plan was made. */
+  readOnlyPaths: ReadOnlyPath[]
   /** Of the whole project, on this host. */
   dataModes?: HostDataModes | undefined
   /** The volumes whose data is on a share. `data.volumes` leaves them out. */
@@ -73,13 +80,15 @@ export interface FailoverData {
 /** By the dependent service, and then by its direct or indirect dependency. */
 export type StartConditions = Record<string, Record<string, 'started' | 'healthy'>>
 
-interface UnitSettings {
+/** What the hosts need to keep several containers together. */
+interface GroupSettings {
   members: string[]
   /** The members that only `up` starts. */
   jobs: string[]
   conditions: StartConditions
   /** The other units that start first if their host is lost too. */
   dependencies: string[]
+  /** Release 0.9.0 reads the plan's `takeoverAfter` only from here. */
   takeoverAfter: Millis
   /** Set by `mirror-interval`: the time between the rounds of the mirror, in place of their budgets. */
   mirrorInterval?: Millis | undefined
@@ -89,6 +98,9 @@ interface UnitSettings {
 }
 
 export const membersOf = ({ unit, service }: FailoverPlan): string[] => unit?.members ?? [service]
+
+/** Whether the owner stops the unit and hands it over before a shutdown. */
+export const isHandedOverAtShutdown = ({ unit }: FailoverPlan): boolean => unit !== undefined
 
 /** The containers of `compose run` and `docker run` that mount the members' data, and those that plain Compose has put in a member's place. Shared data does not count. */
 export function otherUsersOf(

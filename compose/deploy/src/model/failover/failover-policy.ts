@@ -12,18 +12,6 @@ export const lossLabel = 'rollcall.max-data-loss'
 export const unitLabel = 'rollcall.deploy.unit'
 export const votersMin = 3
 
-export interface FailoverPolicy {
-  isExclusive: boolean
-  /** Undefined if the user accepts no loss. */
-  lossMax: Millis | undefined
-  /** False for ROLLCALL_FAILOVER. */
-  isExplicit: boolean
-  /** Only from `x-rollcall`. */
-  takeoverAfter?: Millis
-  /** Only from `x-rollcall`, for the unit with the data. */
-  mirrorInterval?: Millis | undefined
-}
-
 /** A time service may set the clock back by a little. */
 const clockStepMax: Millis = 5000
 export const lossAdvice = 'a duration from 1m to 366d, such as 15m'
@@ -37,12 +25,10 @@ export const isInUnit = (labels: Labels): boolean => labels[unitLabel] === 'true
 /** Whether the container must never run on two hosts. */
 export const isFenced = (labels: Labels): boolean => isExclusive(labels) || isInUnit(labels)
 
-/** Undefined if the service does not ask for failover. @param isDefault whether ROLLCALL_FAILOVER is set */
-export function failoverPolicyOf(labels: Labels = {}, isDefault = false): FailoverPolicy | undefined {
+/** Whether the service asks to be a unit of its own. @param isDefault whether ROLLCALL_FAILOVER is set */
+export function asksForOwnFailover(labels: Labels = {}, isDefault = false): boolean {
   const value = labels[failoverLabel]
-  if (!(value === undefined ? isDefault : isExclusive(labels) || typedTruth(value).value)) return undefined
-  const lossMax = durationIn(labels[lossLabel] ?? '', lossRange)
-  return { isExclusive: isExclusive(labels), lossMax, isExplicit: value !== undefined }
+  return value === undefined ? isDefault : isExclusive(labels) || typedTruth(value).value === true
 }
 
 /** The label of failover that a label is, or that its author probably meant. */
@@ -70,7 +56,7 @@ export function failoverLabelFaults(key: string, labels: Labels): string[] {
 interface StandbyCopies {
   mirrorAt: Millis | undefined
   backupAt: Millis | undefined
-  /** Whether `x-rollcall` has formed the unit. */
+  /** As `hasMirror` of the plan. */
   mayHaveMirror: boolean
 }
 

@@ -22,7 +22,7 @@ export interface FailoverAssignment {
   /** The named volumes and the keys of the data paths that follow the owner. */
   volumes: string[]
   paths: string[]
-  /** The services of a unit that `x-rollcall` has formed. */
+  /** The services of a group. */
   members?: string[] | undefined
   /** The hosts that have the current plan. Placement keeps `ports` free on them. */
   preparedHosts?: string[] | undefined

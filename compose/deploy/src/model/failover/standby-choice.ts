@@ -1,24 +1,19 @@
 /** Decides whether a unit can fail over, and to which hosts. Pure. */
 
-import type { BackupPolicy } from '../backups/backup-policy.ts'
 import { union } from '../lists.ts'
 import { obstacleOf } from '../placement/assignment.ts'
 import { drainObstacleOf } from '../placement/drained-hosts.ts'
 import { groupsOf } from '../placement/groups.ts'
 import type { PlacementInput } from '../placement/placement-shapes.ts'
-import { type FailoverPolicy, votersMin } from './failover-policy.ts'
+import { votersMin } from './failover-policy.ts'
 import { unitTitle } from './failover-records.ts'
-import { hasDataIn, inherentObstacles, type UnitObstacle } from './unit-obstacles.ts'
+import type { UnitDescription } from './unit-description.ts'
+import { inherentObstacles, type UnitObstacle } from './unit-obstacles.ts'
 
 export interface StandbyQuestion {
   /** `previous` has the hosts on which the services run, or will run. */
   input: PlacementInput
-  /** The name of the unit. */
-  service: string
-  /** Undefined unless `x-rollcall` forms the unit. */
-  members?: string[] | undefined
-  policy: FailoverPolicy
-  backup: BackupPolicy | undefined
+  unit: UnitDescription
   voters: number
   /** The hosts that can run the recovery process, or that are down. */
   capable: readonly string[]
@@ -28,19 +23,18 @@ export interface StandbyChoice {
   /** In the order of `input.hosts`. Empty if there is an obstacle. */
   hosts: string[]
   obstacles: UnitObstacle[]
-  /** Whether the obstacles are part of the services' definitions. ROLLCALL_FAILOVER skips such a service. */
+  /** Whether the obstacles are part of the services' definitions. */
   isInherent: boolean
-  hasData: boolean
   /** Whether the protection begins only when more hosts have joined. */
   awaitsHosts: boolean
 }
 
 export function chooseStandbys(question: StandbyQuestion): StandbyChoice {
-  const { input, service, members = [service], voters, capable } = question
+  const { input, unit, voters, capable } = question
+  const { members } = unit
   const groups = groupsOf(input, 'ignore').filter(({ services }) => services.some((name) => members.includes(name)))
-  const hasData = members.some((name) => hasDataIn(input, name))
-  const awaitsHosts = question.members !== undefined && voters < votersMin
-  const choice: StandbyChoice = { hosts: [], obstacles: [], isInherent: false, hasData, awaitsHosts }
+  const awaitsHosts = unit.mayAwaitHosts && voters < votersMin
+  const choice: StandbyChoice = { hosts: [], obstacles: [], isInherent: false, awaitsHosts }
   const refusal = (reason: string): StandbyChoice => ({
     ...choice,
     obstacles: [{ subject: unitTitle(members), reason }],

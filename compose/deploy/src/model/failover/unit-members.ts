@@ -5,7 +5,7 @@ import { composeIdentity } from '../labels.ts'
 import type { ComposeProject } from '../placement/compose-project.ts'
 import { referenceTiesOf, replicaCountOf } from '../placement/groups.ts'
 import type { PlacementInput } from '../placement/placement-shapes.ts'
-import { dataMountsOf } from '../placement/project-data.ts'
+import { dataMountsOf, localMountsOf, mountsOf } from '../placement/project-data.ts'
 import type { ServiceRecord } from '../project-record.ts'
 import { inStartOrder } from '../start-order.ts'
 import type { StartConditions } from './failover-plan.ts'
@@ -28,6 +28,13 @@ export function dataMembersOf({ project, directory }: Project, anonymousVolumes:
     return withData.includes(name) || tied.includes(name) || (hasAnonymous && isSingle(project, name)) ? name : []
   })
 }
+
+/** Shared data does not count. */
+export const hasDataIn = ({ project, directory, anonymousVolumes }: PlacementInput, name: string): boolean =>
+  anonymousVolumes.includes(name) || localMountsOf(project, directory).some(({ service }) => service === name)
+
+export const hasSharedDataIn = ({ project, directory }: PlacementInput, name: string): boolean =>
+  mountsOf(project, directory).some(({ service, key }) => service === name && project.sharedData?.includes(key))
 
 /** Undefined if the service has its own label, or needs no standby. */
 export function serviceSettingsOf(model: Project, service: string): ServiceRecord['failoverSettings'] {

@@ -1,24 +1,24 @@
 /** What in the definitions of a unit's services rules out a failover, and how to change that. Pure. */
 
-import { dataUnit } from 'registry/ownership'
-import { type BackupPolicy, backupLabel, backupPolicyOf, intervalText } from '../backups/backup-policy.ts'
+import { backupLabel, backupPolicyOf, intervalText } from '../backups/backup-policy.ts'
 import { isSystemPath, sharedWithHost } from '../data-places.ts'
 import type { ComposeService } from '../placement/compose-project.ts'
 import { hostState, usesHardware } from '../placement/drained-hosts.ts'
 import { type Group, replicaCountOf } from '../placement/groups.ts'
 import type { PlacementInput } from '../placement/placement-shapes.ts'
-import { contains, localMountsOf, type Mount, mountsOf } from '../placement/project-data.ts'
+import { contains, type Mount } from '../placement/project-data.ts'
 import { networksOf } from '../placement/project-networks.ts'
 import { foreignContainersOf, requirementsOf } from '../placement/requirements.ts'
 import { describeData, listOf } from '../placement/wording.ts'
 import { declaredVolume, isNetworkVolume, sharingAdvice } from '../shared-data.ts'
 import { inStartOrder } from '../start-order.ts'
-import { type FailoverPolicy, failoverLabel, lossLabel } from './failover-policy.ts'
+import { failoverLabel, lossLabel } from './failover-policy.ts'
 import { unitTitle } from './failover-records.ts'
 import { timing } from './ownership-machine.ts'
 import { failoverBackups, settingsKey } from './project-settings.ts'
 import type { StandbyQuestion } from './standby-choice.ts'
-import { isJobIn } from './unit-members.ts'
+import type { UnitDescription } from './unit-description.ts'
+import { hasDataIn, isJobIn } from './unit-members.ts'
 
 export interface UnitObstacle {
   subject: string
@@ -34,16 +34,10 @@ type Cause = [reason: string, advice?: string]
 export const obstacleText = ({ subject, reason, addition }: UnitObstacle): string =>
   `${subject} cannot fail over, because ${reason}.${addition ? ` ${addition.join('\n  ')}` : ''}`
 
-/** Shared data does not count. */
-export const hasDataIn = ({ project, directory, anonymousVolumes }: PlacementInput, name: string): boolean =>
-  anonymousVolumes.includes(name) || localMountsOf(project, directory).some(({ service }) => service === name)
-
-export const hasSharedDataIn = ({ project, directory }: PlacementInput, name: string): boolean =>
-  mountsOf(project, directory).some(({ service, key }) => service === name && project.sharedData?.includes(key))
-
 /** @param groups the placement groups that contain the members */
 export function inherentObstacles(question: StandbyQuestion, groups: readonly Group[]): UnitObstacle[] {
-  const { input, service, members } = question
+  const { input, unit } = question
+  const { service, members } = unit
   const ties = groups.flatMap((group) => group.ties).filter(({ isUnit }) => !isUnit)
   const mounts = groups.flatMap((group) => group.mounts)
   const causesOf = (name: string): Cause[] => [
@@ -51,9 +45,9 @@ export function inherentObstacles(question: StandbyQuestion, groups: readonly Gr
     ...(hasDataIn(input, name) ? causesInData(question, name, mounts) : []),
     ...causesInPlacement(input, name),
   ]
-  const unmarked = (members ?? [service]).flatMap((name) => unmarkedVolumeObstacles(input, name, mounts))
-  if (members === undefined && unmarked.length > 0) return unmarked
-  if (members === undefined)
+  const unmarked = members.flatMap((name) => unmarkedVolumeObstacles(input, name, mounts))
+  if (unit.setting === failoverLabel && unmarked.length > 0) return unmarked
+  if (unit.setting === failoverLabel)
     return causesOf(service)
       .slice(0, 1)
       .map(([reason, advice = `Remove the label ${failoverLabel}`]) => ({
@@ -74,11 +68,7 @@ export function inherentObstacles(question: StandbyQuestion, groups: readonly Gr
   for (const [at, obstacle] of obstacles.entries())
     if (obstacles.slice(at + 1).some(({ addition }) => `${addition}` === `${obstacle.addition}`))
       delete obstacle.addition
-  return [
-    ...unmarked,
-    ...obstacles,
-    ...(members.some((name) => hasDataIn(input, name)) ? settingObstacles(question, unitTitle(members)) : []),
-  ]
+  return [...unmarked, ...obstacles, ...(members.some((name) => hasDataIn(input, name)) ? settingObstacles(unit) : [])]
 }
 
 function unmarkedVolumeObstacles(
@@ -96,25 +86,22 @@ function unmarkedVolumeObstacles(
     }))
 }
 
-function* causesInService(
-  { input, policy, members }: StandbyQuestion,
-  name: string,
-  ties: Group['ties'],
-): Generator<Cause> {
+function* causesInService({ input, unit }: StandbyQuestion, name: string, ties: Group['ties']): Generator<Cause> {
+  const { members, isGroup } = unit
   const service = input.project.services[name] as ComposeService
-  if (!members && (replicaCountOf(service) > 1 || service.deploy?.mode === 'global'))
+  if (!isGroup && (replicaCountOf(service) > 1 || service.deploy?.mode === 'global'))
     yield ['it has replicas, which survive the loss of a host already']
-  if (!members && isJobIn(input.project, name)) yield ['it is a job']
+  if (!isGroup && isJobIn(input.project, name)) yield ['it is a job']
   const networks = networksOf(input).filter((each) => each.services.includes(name))
   const local = networks.find(({ localKey, existing }) => localKey !== undefined || existing?.spansHosts === false)
   // A service without containers joins the unit when it is deployed.
-  const companions = members
+  const companions = isGroup
     ? [...members, ...(input.project.unitMembers ?? []).filter((each) => !input.existing?.[each])]
-    : [name]
+    : members
   const tie = (local?.localKey ? [] : ties).find(
     ({ services }) => services.includes(name) && services.some((each) => !companions.includes(each)),
   )
-  if (tie && members)
+  if (tie && isGroup)
     yield [
       `${tie.reason}, but they would not fail over together`,
       `Remove any label ${failoverLabel} from both, and deploy all services`,
@@ -127,7 +114,7 @@ function* causesInService(
   if (usesHardware(service)) yield ['it uses devices or the network of its host']
   const system = service.volumes?.find(({ source = '' }) => hostState.test(source))
   if (system !== undefined) yield [`it mounts ${system.source} of its host`]
-  if (members && service.use_api_socket) yield ["use_api_socket gives it access to its host's Docker"]
+  if (isGroup && service.use_api_socket) yield ["use_api_socket gives it access to its host's Docker"]
   for (const container of foreignContainersOf(input, service)) yield [`it uses the container ${container}`]
   if (local !== undefined)
     yield [
@@ -136,7 +123,7 @@ function* causesInService(
         ? 'Use another network'
         : 'Run "docker rollcall compose down", which keeps volumes, and then "up" again',
     ]
-  if (!policy.isExplicit && service.deploy?.update_config?.order === 'stop-first') yield ['it must not run twice']
+  if (unit.isOptional && service.deploy?.update_config?.order === 'stop-first') yield ['it must not run twice']
   const { network_mode = 'none', privileged, cap_add = [] } = service
   const bypasses = [
     !/^(none$|host$|service:|container:)/.test(network_mode) && `network_mode: ${network_mode}`,
@@ -145,8 +132,10 @@ function* causesInService(
     cap_add.find((each) => /^(CAP_)?(NET_ADMIN|ALL)$/i.test(each))?.replace(/^/, 'cap_add: '),
   ]
   const alternative =
-    members && !hasDataIn(input, name) ? `, or set the label ${failoverLabel}: "true" if ${name} may run twice` : ''
-  for (const bypass of policy.isExclusive ? bypasses.filter(Boolean) : [])
+    unit.setting === settingsKey && !hasDataIn(input, name)
+      ? `, or set the label ${failoverLabel}: "true" if ${name} may run twice`
+      : ''
+  for (const bypass of unit.isExclusive ? bypasses.filter(Boolean) : [])
     yield [`${bypass} would bypass the fence of an exclusive service`, `Remove that setting${alternative}`]
 }
 
@@ -155,20 +144,22 @@ function* causesInPlacement(input: PlacementInput, name: string): Generator<Caus
   if (pin !== undefined && input.hosts.length > 1) yield [pin.reason, 'Allow a second host']
 }
 
-function* causesInData(question: StandbyQuestion, name: string, all: readonly Mount[]): Generator<Cause> {
-  const { input, policy, backup, members } = question
+function* causesInData({ input, unit }: StandbyQuestion, name: string, all: readonly Mount[]): Generator<Cause> {
   const { labels = {} } = input.project.services[name] ?? {}
   const mounts = all.filter(({ service }) => service === name)
   const data = mounts[0] ? describeData(mounts[0]) : 'an anonymous volume'
-  const excess = excessiveLoss(question)
-  if (members && backupLabel in labels && !backupPolicyOf(labels))
+  const excess = excessiveLoss(unit)
+  // `settingObstacles` advises on the keys of `x-rollcall`.
+  const advisesLabels = unit.setting === failoverLabel
+  if (!advisesLabels && backupLabel in labels && !backupPolicyOf(labels))
     yield [`it has data in ${data}, and its backups are off`, `Remove the label ${backupLabel}`]
-  if (!members && (!policy.isExclusive || policy.lossMax === undefined || backup === undefined))
+  if (advisesLabels && (!unit.isExclusive || unit.lossMax === undefined || unit.backup === undefined))
     yield [
       `it has data in ${data}, and would start from a backup`,
       `To accept that loss, set the labels ${failoverLabel}: exclusive, ${backupLabel}: 5m and ${lossLabel}: 15m`,
     ]
-  if (!members && excess) yield [excess.reason, `Set ${lossLabel} to at least ${excess.lossMin}, or back up more often`]
+  if (advisesLabels && excess)
+    yield [excess.reason, `Set ${lossLabel} to at least ${excess.lossMin}, or back up more often`]
   if (labels['rollcall.data'] === 'per-host') yield ['each host has separate data']
   const isRemote = (volume: string): boolean =>
     Object.values(input.project.volumes ?? {}).some(
@@ -182,7 +173,7 @@ function* causesInData(question: StandbyQuestion, name: string, all: readonly Mo
     if (!all.some(covers))
       yield [
         `no backup has ${describeData(mount)}, which it only reads`,
-        `Let it write there${members ? ', or deploy the service that does' : ''}`,
+        `Let it write there${unit.isGroup ? ', or deploy the service that does' : ''}`,
       ]
     else if (
       kind === 'volume'
@@ -193,10 +184,10 @@ function* causesInData(question: StandbyQuestion, name: string, all: readonly Mo
   }
 }
 
-function settingObstacles(question: StandbyQuestion, subject: string): UnitObstacle[] {
-  const { service, backup } = question
-  const hasMirror = service === dataUnit
-  const excess = excessiveLoss(question)
+function settingObstacles(unit: UnitDescription): UnitObstacle[] {
+  const { members, backup, hasMirror } = unit
+  const subject = unitTitle(members)
+  const excess = excessiveLoss(unit)
   if (backup === undefined)
     return [
       {
@@ -209,7 +200,7 @@ function settingObstacles(question: StandbyQuestion, subject: string): UnitObsta
         ],
       },
     ]
-  if (excess === undefined || hasMirror) return []
+  if (excess === undefined) return []
   return [
     {
       subject,
@@ -219,15 +210,13 @@ function settingObstacles(question: StandbyQuestion, subject: string): UnitObsta
   ]
 }
 
-/** Undefined if the backups alone can keep `max-data-loss`. */
+/** Undefined if a mirror or the backups alone can keep `max-data-loss`. */
 function excessiveLoss({
-  policy: { lossMax = 0 },
+  lossMax = 0,
   backup,
-}: {
-  policy: FailoverPolicy
-  backup: BackupPolicy | undefined
-}): { reason: string; lossMin: string } | undefined {
-  if (backup === undefined) return undefined
+  hasMirror,
+}: UnitDescription): { reason: string; lossMin: string } | undefined {
+  if (backup === undefined || hasMirror) return undefined
   // After a clean shutdown, the owner counts as writing for as long as its last promise holds.
   const lossMin = Math.max(2 * backup.interval, backup.interval + timing.longPromise.exclusive + 60_000)
   const reason = `a backup every ${intervalText(backup.interval)} can lose more than ${intervalText(lossMax)}`

@@ -12,6 +12,7 @@ import {
   fixedAddressesOf,
   type Peer,
   type PlannedContainer,
+  planFormat,
   type ReadOnlyPath,
 } from '../../model/failover/failover-plan.ts'
 import { unitLabel } from '../../model/failover/failover-policy.ts'
@@ -106,10 +107,12 @@ export async function prepareHosts(
       const containerIds = host === owner ? base.containerIds : []
       const dataModes = dataModesOn(state.name, state.record, host.name)
       const ownJobs = jobs.map((job) => ({ ...job, dataModes }))
-      const data = unit.hasData
-        ? { lossMax: unit.policy.lossMax ?? 0, volumes, jobs: ownJobs, outdatedCounter }
-        : undefined
-      return [host, { ...base, containerIds, containers, peers, secret, data, readOnlyPaths, dataModes, sharedVolumes }]
+      const data = unit.hasData ? { lossMax: unit.lossMax ?? 0, volumes, jobs: ownJobs, outdatedCounter } : undefined
+      const { hasMirror } = unit
+      return [
+        host,
+        { ...base, containerIds, containers, peers, secret, data, hasMirror, readOnlyPaths, dataModes, sharedVolumes },
+      ]
     }),
   )
 }
@@ -128,35 +131,37 @@ export function keptHostnamesOf({ record }: ProjectState, { originals, hasData }
 /** The plan of an owner without a standby. */
 export function ownerPlanOf({ state }: ProjectWithRevisions, unit: RunningUnit, epoch: number): FailoverPlan {
   const { service, members, originals, conditions, dependencies, standby } = unit
-  const { isExclusive, takeoverAfter = 0, mirrorInterval } = unit.policy
+  const { isExclusive, takeoverAfter, mirrorInterval } = unit
   const labels = [...state.record.containers, ...originals.map(({ summary }) => summary)].map(({ Labels }) => Labels)
-  const jobs = members?.filter((name) => isJob(name, labels)) ?? []
+  const jobs = members.filter((name) => isJob(name, labels))
   const stopped = originals
     .flatMap(({ name, identity, summary }) =>
       /running|restarting/.test(summary.State) && !jobs.includes(identity.service) ? [] : name,
     )
     .sort()
   return {
+    format: planFormat,
     id: randomBytes(8).toString('hex'),
     project: state.name,
     service,
     epoch,
     isExclusive,
+    takeoverAfter,
+    hasMirror: false,
     containerIds: originals.map(({ summary }) => summary.Id),
     containers: [],
     peers: [],
     secret: '',
+    readOnlyPaths: [],
     dataModes: dataModesOn(state.name, state.record, originals[0].host.name),
-    unit: members && { members, jobs, conditions, dependencies, takeoverAfter, mirrorInterval, standby, stopped },
+    unit: unit.isGroup
+      ? { members, jobs, conditions, dependencies, takeoverAfter, mirrorInterval, standby, stopped }
+      : undefined,
   }
 }
 
 /** The backups of the unit, without their receiver. */
-export function jobsOf(
-  { hosts }: Resources,
-  { state }: ProjectWithRevisions,
-  { service, members = [service] }: RunningUnit,
-): BackupJob[] {
+export function jobsOf({ hosts }: Resources, { state }: ProjectWithRevisions, { members }: RunningUnit): BackupJob[] {
   return backedUpData(state, hosts.all).flatMap((data) => {
     const assignment = state.record.backups?.[repositoryNameOf(data)]
     if (assignment === undefined || !members.includes(data.service)) return []

@@ -15,7 +15,6 @@ import { addPermit, type FailoverPlan, unitNameOf } from '../../model/failover/f
 import { failoverLabel, isFenced, unitLabel } from '../../model/failover/failover-policy.ts'
 import type { FailoverAssignment } from '../../model/failover/failover-records.ts'
 import { unitsWith, unitTitle } from '../../model/failover/failover-records.ts'
-import { type StoredPlan, storedPlanOf } from '../../model/failover/released-plan.ts'
 import { obstacleText } from '../../model/failover/unit-obstacles.ts'
 import { composeIdentity, mountsInLabels } from '../../model/labels.ts'
 import { union } from '../../model/lists.ts'
@@ -140,7 +139,7 @@ export class ProjectFailover {
     } catch (error) {
       this.#fail(`cannot choose the standbys: ${messageOf(error)}`)
     }
-    const receivers = this.#units.flatMap(({ service, members = [service], standby }) =>
+    const receivers = this.#units.flatMap(({ members, standby }) =>
       members.map((name) => [name, this.#observed([standby])[0]] as const),
     )
     const spares = this.#observed(this.#units.flatMap(({ hasData, spare }) => (hasData ? spare : [])))
@@ -160,10 +159,10 @@ export class ProjectFailover {
     for (const [name, { members = [name] }] of Object.entries(record.failovers ?? {}))
       if (!this.#units.some(({ service }) => service === name)) await this.#withdraw(name).catch(failFor(members))
     for (const unit of this.#units) {
-      const { service, members, unsuitableHosts, binding } = unit
-      await this.#arrange(unit).catch(failFor(members ?? [service]))
+      const { service, members, isGroup, unsuitableHosts, binding } = unit
+      await this.#arrange(unit).catch(failFor(members))
       const assignment = record.failovers?.[service]
-      if (assignment && members) Object.assign(assignment, { unsuitableHosts: unsuitableHosts.toSorted(), binding })
+      if (assignment && isGroup) Object.assign(assignment, { unsuitableHosts: unsuitableHosts.toSorted(), binding })
     }
     for (const [name, { owner, members = [name] }] of Object.entries(record.failovers ?? {}))
       if (this.#suspended.has(name) && this.#deployment.state.unobservedHosts.includes(owner))
@@ -174,12 +173,12 @@ export class ProjectFailover {
   }
 
   #unitOf(name: string): RunningUnit | undefined {
-    return this.#units.find(({ service, members = [service] }) => members.includes(name))
+    return this.#units.find(({ members }) => members.includes(name))
   }
 
   /** Replaces the hosts' plans only if they are outdated. */
   async #arrange(unit: RunningUnit): Promise<void> {
-    const { service, members = [service], originals, obstacles } = unit
+    const { service, members, originals, obstacles } = unit
     const { state } = this.#deployment
     const { name: project, record, unobservedHosts } = state
     const [standby] = this.#observed([unit.standby])
@@ -228,7 +227,7 @@ export class ProjectFailover {
 
   /** The record stores this hash. After any change to its parts, the next deployment replaces the plans of all units. */
   async #hashOf(unit: RunningUnit): Promise<string> {
-    const { service, members = [service], originals, standby, obstacles, policy, dependencies, hasData } = unit
+    const { service, members, originals, standby, obstacles, dependencies, hasData } = unit
     const { state } = this.#deployment
     const latest = (await readRevisions(this.#resources.registry, state.name)).revisions.at(-1)
     const versions = members.map((name) => {
@@ -237,6 +236,9 @@ export class ProjectFailover {
       return entry?.fingerprint === fingerprintOf(containersOf(state, name)) ? entry.hash : latest?.number
     })
     const jobs = hasData ? jobsOf(this.#resources, this.#deployment, unit) : []
+    const { isExclusive, lossMax, takeoverAfter, mirrorInterval } = unit
+    // The labels of a single container cannot change without a new container ID.
+    const settings = { isExclusive, isExplicit: !unit.isOptional, lossMax, takeoverAfter, mirrorInterval }
     return planHashOf([
       `${versions}`,
       `${originals.map(({ summary }) => summary.Id)}`,
@@ -244,7 +246,7 @@ export class ProjectFailover {
       obstacles[0]?.reason,
       jobs[0]?.epoch,
       state.record.services[service]?.defaultBackup,
-      ...(unit.members ? [policy, jobs, dependencies.toSorted(), hasData && imagesHashOf(state)] : []),
+      ...(unit.isGroup ? [settings, jobs, dependencies.toSorted(), hasData && imagesHashOf(state)] : []),
       ...keptHostnamesOf(state, unit).values(),
       ...Object.entries(state.record.dataModes ?? {}).sort(),
     ])
@@ -252,7 +254,7 @@ export class ProjectFailover {
 
   /** Records the hosts before they get their plans, so that `down` finds the plans even if this process dies. */
   async #assign(unit: RunningUnit, hosts: readonly Host[], epoch: number): Promise<FailoverAssignment> {
-    const { service, members, originals, ports, hasData } = unit
+    const { service, members, isGroup, originals, ports, hasData } = unit
     const { state, recovery } = this.#deployment
     const [{ host: owner }] = originals
     const before = state.record.failovers?.[service]
@@ -263,14 +265,14 @@ export class ProjectFailover {
       standby: '',
       hosts: { ...before?.hosts },
       hash: '',
-      members,
+      members: isGroup ? members : undefined,
       ports,
       mounts: summaries.flatMap(({ Labels }) => mountsInLabels(Labels)),
       volumes: union(...summaries.map(namedVolumesOf)),
       paths: union(...summaries.map((each) => dataPathsOf(each, ''))),
     }
     for (const { name, engine } of hosts) assignment.hosts[name] = await recoveryAddress(engine)
-    if (members && hasData) {
+    if (isGroup && hasData) {
       assignment.images = imagesHashOf(state)
       const isUnchanged = before?.images === assignment.images && before.owner === owner.name
       assignment.outdatedCounter = isUnchanged
@@ -306,9 +308,7 @@ export class ProjectFailover {
         reason = `${standby.name} is still preparing`
       } catch (error) {
         reason = `The last deployment could not prepare ${standby.name}. ${advice}`
-        this.#fail(
-          `cannot prepare the standby of ${unitTitle(members ?? [service])} on ${standby.name}: ${messageOf(error)}`,
-        )
+        this.#fail(`cannot prepare the standby of ${unitTitle(members)} on ${standby.name}: ${messageOf(error)}`)
       }
     }
     await deployment.confirmLock()
@@ -327,14 +327,14 @@ export class ProjectFailover {
       isStarting: false,
       isLossless: false,
       isReturn: false,
-      members,
+      members: base.unit?.members,
       takeoverAfter: base.unit?.takeoverAfter,
       stopped: base.unit?.stopped,
     }))
     // The owner needs its plan to start the containers after a reboot, even if another host fails now.
     const errors: unknown[] = []
     for (const [host, plan] of [...plans].reverse())
-      await this.#call(host, plan, storedPlanOf(plan)).catch((error) => errors.push(error))
+      await this.#call(host, plan, plan).catch((error) => errors.push(error))
     if (errors.length > 0) throw errors[0]
     this.#suspended.delete(service)
     assignment.preparedHosts = [...plans.keys()].map(({ name }) => name)
@@ -416,7 +416,7 @@ export class ProjectFailover {
   #call(
     host: Host,
     { project, service }: Pick<FailoverPlan, 'project' | 'service'>,
-    plan: StoredPlan | null,
+    plan: FailoverPlan | null,
   ): Promise<void> {
     return this.#deployment.recovery.call(host, 'applyFailover', { project, service }, plan)
   }

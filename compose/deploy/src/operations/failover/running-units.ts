@@ -1,7 +1,7 @@
 /** The units that a project's containers form at the end of a deployment. Changes nothing. */
 import { dataUnit } from 'registry/ownership'
 import type { StartConditions } from '../../model/failover/failover-plan.ts'
-import { failoverLabel, failoverPolicyOf, isInUnit } from '../../model/failover/failover-policy.ts'
+import { asksForOwnFailover, failoverLabel, isInUnit } from '../../model/failover/failover-policy.ts'
 import { unitTitle } from '../../model/failover/failover-records.ts'
 import { defaultSettings, settingsKey } from '../../model/failover/project-settings.ts'
 import type { ServiceDefaults } from '../../model/failover/service-defaults.ts'
@@ -56,7 +56,7 @@ export async function runningUnits(
   )
   const choices = await standbyChoices(resources, recovery, state, input, services, targets)
   const unitOf = (choice: UnitChoice, reason?: string): RunningUnit => {
-    const { service, members = [service] } = choice
+    const { service, members } = choice
     const own = all.filter(({ identity }) => members.includes(identity.service))
     const { host } = own.find(({ summary }) => isInUnit(summary.Labels)) ?? (own[0] as Original)
     const obstacles = reason ? [{ subject: unitTitle(members), reason }] : choice.obstacles
@@ -66,13 +66,13 @@ export async function runningUnits(
       originals: own.filter((each) => each.host === host) as RunningUnit['originals'],
       conditions: Object.fromEntries(members.map((name) => [name, conditions[name] ?? {}])),
       dependencies: choices.flatMap((other) =>
-        (other.members ?? [other.service]).some((name) => conditions[service]?.[name]) ? other.service : [],
+        other.members.some((name) => conditions[service]?.[name]) ? other.service : [],
       ),
       ports: members.flatMap((name) => fixedPortsOf(input.project.services[name], name)),
     }
   }
   return choices.flatMap((choice) => {
-    const { service, members = [service] } = choice
+    const { service, members } = choice
     const own = all.filter(({ identity }) => members.includes(identity.service))
     const recorded = union(members, record.failovers?.[service]?.members)
     const unobserved = record.containers.find(
@@ -93,7 +93,7 @@ export async function runningUnits(
       )
     }
     const unmarked = union(
-      own.flatMap(({ summary, identity }) => (choice.members && !isInUnit(summary.Labels) ? identity.service : [])),
+      own.flatMap(({ summary, identity }) => (choice.isGroup && !isInUnit(summary.Labels) ? identity.service : [])),
     )
     if (unmarked.length > 0)
       return unitOf(choice, `${listOf(unmarked)} must be recreated for ${settingsKey}. ${upAdvice}`)
@@ -115,7 +115,7 @@ function askingServices(state: ProjectState): Map<string, ServiceDefaults> {
       : isExempt
         ? undefined
         : record.failoverSettings
-    if (failoverSettings || labels.some((each) => failoverPolicyOf(each, record.defaultFailover)))
+    if (failoverSettings || labels.some((each) => asksForOwnFailover(each, record.defaultFailover)))
       services.set(service, { ...record, failoverSettings })
   }
   return services

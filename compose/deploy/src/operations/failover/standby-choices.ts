@@ -1,16 +1,16 @@
 /** Divides a project into units, and asks which hosts could stand by for them. Changes nothing. */
 import { portText, publishLabel } from 'registrator/following-ports'
-import { dataUnit } from 'registry/ownership'
-import { backupPolicyOf, intervalText } from '../../model/backups/backup-policy.ts'
+import { intervalText } from '../../model/backups/backup-policy.ts'
 import type { ClusterLoad } from '../../model/balance/cluster-load.ts'
 import { sortedBy, standbyOrder } from '../../model/balance/host-order.ts'
-import { failoverPolicyOf, isInUnit, votersMin } from '../../model/failover/failover-policy.ts'
+import { asksForOwnFailover, isInUnit, votersMin } from '../../model/failover/failover-policy.ts'
 import { timing } from '../../model/failover/ownership-machine.ts'
-import { mirrorIntervalMax, settingsKey } from '../../model/failover/project-settings.ts'
-import { defaultBackupOf, type ServiceDefaults, serviceDefaultsOf } from '../../model/failover/service-defaults.ts'
-import { chooseStandbys, type StandbyChoice, type StandbyQuestion } from '../../model/failover/standby-choice.ts'
-import { dataMembersOf, serviceSettingsOf } from '../../model/failover/unit-members.ts'
-import { hasDataIn, hasSharedDataIn, obstacleText } from '../../model/failover/unit-obstacles.ts'
+import { settingsKey } from '../../model/failover/project-settings.ts'
+import { type ServiceDefaults, serviceDefaultsOf } from '../../model/failover/service-defaults.ts'
+import { chooseStandbys, type StandbyChoice } from '../../model/failover/standby-choice.ts'
+import { describeUnits, type UnitDescription } from '../../model/failover/unit-description.ts'
+import { serviceSettingsOf } from '../../model/failover/unit-members.ts'
+import { obstacleText } from '../../model/failover/unit-obstacles.ts'
 import { union } from '../../model/lists.ts'
 import { followingPortsOf } from '../../model/placement/following-ports.ts'
 import { type HostBinding, hostBindingOf } from '../../model/placement/host-binding.ts'
@@ -25,9 +25,7 @@ import { serviceOf } from '../backups/backed-up-data.ts'
 import type { ProjectModel, ProjectPlanner } from '../projects/project-planner.ts'
 import { containersOf, type ProjectState } from '../projects/project-state.ts'
 
-type Unit = Pick<StandbyQuestion, 'service' | 'members' | 'policy' | 'backup'>
-
-export interface UnitChoice extends StandbyChoice, Unit {
+export interface UnitChoice extends StandbyChoice, UnitDescription {
   /** The best of `hosts`; '' if there is none. */
   standby: string
   /** The next best host, which replaces a standby that is lost; '' if there is none. */
@@ -38,7 +36,7 @@ export interface UnitChoice extends StandbyChoice, Unit {
 }
 
 /**
- * For each unit of these services. Leaves out the services that ROLLCALL_FAILOVER skips.
+ * For each unit of these services. Leaves out an optional unit that cannot fail over.
  * @param targets the hosts that replace the present standbys if they are suitable, by the name of the unit
  */
 export async function standbyChoices(
@@ -55,25 +53,25 @@ export async function standbyChoices(
   const capable = hosts.all.filter((host) => able.includes(host) || hosts.failureOf(host)).map(({ name }) => name)
   const choices: UnitChoice[] = []
   let load: Promise<ClusterLoad> | undefined
-  for (const unit of unitsOf(input, services)) {
-    const { service, members, policy } = unit
-    const choice = chooseStandbys({ ...unit, input, voters: voters.length, capable })
-    if (choice.isInherent && !policy.isExplicit) continue
+  for (const unit of describeUnits(input, services)) {
+    const { service, members, hasSpare } = unit
+    const choice = chooseStandbys({ input, unit, voters: voters.length, capable })
+    if (choice.isInherent && unit.isOptional) continue
     const former = [
       targets?.get(service),
       record.failovers?.[service]?.standby,
-      ...(members ?? [service]).map((name) => record.backups?.[`${input.project.name}.${name}`]?.receiver?.name),
+      ...members.map((name) => record.backups?.[`${input.project.name}.${name}`]?.receiver?.name),
       ...(record.failovers?.[service]?.preparedHosts ?? []),
     ]
-    const [owner = ''] = (members ?? [service]).flatMap((name) => Object.values(input.previous[name] ?? {}))
+    const [owner = ''] = members.flatMap((name) => Object.values(input.previous[name] ?? {}))
     const preferred = [...former]
-    if (members && choice.hosts.filter((host) => !former.includes(host)).length > 1) {
+    if (hasSpare && choice.hosts.filter((host) => !former.includes(host)).length > 1) {
       load ??= readClusterLoad(resources)
       const { hosts: rooms, projects } = await load
       const others = projects.filter(({ project }) => project !== input.project.name)
       const own = projects.find(({ project }) => project === input.project.name)
       // The units of a project stay together after a takeover.
-      const siblings = [own?.standby, ...choices.flatMap((each) => (each.members ? each.standby : []))]
+      const siblings = [own?.standby, ...choices.flatMap((each) => (each.hasSpare ? each.standby : []))]
       preferred.push(...siblings, ...standbyOrder({ hosts: rooms, projects: others }, owner, own))
     }
     const [standby = '', spare = ''] = sortedBy(choice.hosts.toSorted(), (host) => [
@@ -85,47 +83,14 @@ export async function standbyChoices(
       ...choice,
       ...unit,
       standby,
-      spare: members ? spare : '',
+      spare: hasSpare ? spare : '',
       unsuitableHosts: input.hosts.flatMap(({ name, isDrained }) =>
         name === owner || isDrained || choice.hosts.includes(name) ? [] : name,
       ),
-      binding: hostBindingOf(input, members ?? [service]),
+      binding: hostBindingOf(input, members),
     })
   }
   return choices
-}
-
-function unitsOf(input: PlacementInput, services: ReadonlyMap<string, ServiceDefaults>): Unit[] {
-  const withData = dataMembersOf(input, input.anonymousVolumes)
-  const labelsOf = (name: string): Record<string, string> | undefined => input.project.services[name]?.labels
-  const groups = Map.groupBy(services, ([name, { failoverSettings }]) =>
-    failoverSettings && withData.includes(name) ? dataUnit : name,
-  )
-  return [...groups].flatMap(([service, entries]): Unit[] => {
-    const writers = entries.filter(([name]) => hasDataIn(input, name))
-    const [backup] = writers
-      .flatMap(([name, defaults]) => backupPolicyOf(labelsOf(name), defaultBackupOf(defaults)) ?? [])
-      .sort((a, b) => a.interval - b.interval)
-    const settings = entries.flatMap(([, { failoverSettings }]) => failoverSettings ?? [])
-    if (settings.length === 0) {
-      const policy = failoverPolicyOf(labelsOf(service), services.get(service)?.defaultFailover)
-      return policy ? [{ service, policy, backup }] : []
-    }
-    // After an `up` of only some members, the more careful settings apply.
-    const lossMax = Math.min(...settings.map((each) => each.lossMax))
-    // No fence keeps the former owner from a share, so a unit with shared data waits just as long.
-    const hasAnyData =
-      writers.length > 0 || (service === dataUnit && entries.some(([name]) => hasSharedDataIn(input, name)))
-    const takeoverAfter = hasAnyData
-      ? Math.max(...settings.map((each) => each.takeoverAfter))
-      : timing.promise.exclusive
-    const intervals = service === dataUnit ? settings.flatMap((each) => each.mirrorInterval ?? []) : []
-    const shortest = Math.min(...intervals)
-    // Another member may have brought a `max-data-loss` that the interval cannot keep.
-    const mirrorInterval = shortest <= mirrorIntervalMax(lossMax) ? shortest : undefined
-    const policy = { isExclusive: true, isExplicit: true, lossMax, takeoverAfter, mirrorInterval }
-    return [{ service, members: entries.map(([name]) => name).sort(), policy, backup }]
-  })
 }
 
 /** The choices that `up` would make. @param selected the services that the command may change @param placed lacks the services with conflicts */
@@ -144,7 +109,7 @@ export async function plannedStandbys(
     if (
       defaults.failoverSettings
         ? isPresent
-        : selected.includes(name) && placed[name]?.replicas[1] && failoverPolicyOf(labels, model.defaultFailover)
+        : selected.includes(name) && placed[name]?.replicas[1] && asksForOwnFailover(labels, model.defaultFailover)
     )
       services.set(name, defaults)
   }
@@ -153,7 +118,7 @@ export async function plannedStandbys(
   for (const [name, { replicas }] of Object.entries(placed))
     if (selected.includes(name)) input.previous[name] = replicas
   const choices = await standbyChoices(resources, recovery, state, input, services)
-  return choices.filter(({ service, members = [service] }) => members.some((name) => selected.includes(name)))
+  return choices.filter(({ members }) => members.some((name) => selected.includes(name)))
 }
 
 /** Compares the shares of each unit's owner with those of its standby and its spare host. */
@@ -165,7 +130,7 @@ export async function shareWarnings(
 ): Promise<string[]> {
   const project = { ...model.project, sharedData: planner.sharedDataOf(model) }
   const warnings: string[] = []
-  for (const { service, members = [service], standby, spare } of choices) {
+  for (const { members, standby, spare } of choices) {
     const [owner = ''] = members.flatMap((name) => placed[name]?.host ?? [])
     warnings.push(...(await planner.shares.compare({ ...model, project }, members, owner, [standby, spare])))
   }
@@ -188,7 +153,8 @@ export const outdatedContainers = (state: ProjectState, model: ProjectModel): Pr
 export function failoverWarnings(state: ProjectState, model: ProjectModel, choices: readonly UnitChoice[]): string[] {
   const recreated = union(outdatedContainers(state, model).map(({ container }) => serviceOf(container)))
   const ports = choices
-    .flatMap(({ members = [] }) => members.flatMap((name) => hostBoundPortsOf(model.project.services[name], name)))
+    .filter(({ setting }) => setting === settingsKey)
+    .flatMap(({ members }) => members.flatMap((name) => hostBoundPortsOf(model.project.services[name], name)))
     .filter(({ address }) => !/^(127\.|::1$)/.test(address))
   const warnings = [...Map.groupBy(ports, ({ container }) => container)].map(([service, own]) => {
     const listed = union([...followingPortsOf(model.project.services[service]?.labels), ...own].map(portText))
@@ -204,11 +170,10 @@ export function failoverWarnings(state: ProjectState, model: ProjectModel, choic
 }
 
 /** After a clean stop of its recovery process, the owner counts as writing for as long as its last promise holds. */
-function lossWarnings({ service, hasData, obstacles, policy }: UnitChoice): string[] {
-  const { lossMax = 0, mirrorInterval = 0 } = policy
+function lossWarnings({ hasMirror, obstacles, lossMax = 0, mirrorInterval = 0 }: UnitChoice): string[] {
   const promise = timing.longPromise.exclusive
   const lossMin = promise + Math.max(60_000, mirrorInterval + 30_000)
-  if (service !== dataUnit || !hasData || obstacles.length > 0 || lossMax >= lossMin) return []
+  if (!hasMirror || obstacles.length > 0 || lossMax >= lossMin) return []
   return [
     `with a max-data-loss of ${intervalText(lossMax)}, the standby can refuse to take over from a host that fails during a restart or an upgrade, because that host counts as writing for another ${intervalText(promise)}. In that case, run "docker rollcall failover". To avoid that, set ${settingsKey}.max-data-loss to at least ${intervalText(lossMin)}.`,
   ]

@@ -5,6 +5,7 @@ import type { ContainerRequest } from '../../model/docker-shapes.ts'
 import { votersMin } from '../../model/failover/failover-policy.ts'
 import { unitsWith } from '../../model/failover/failover-records.ts'
 import { chooseStandbys } from '../../model/failover/standby-choice.ts'
+import { describeJob } from '../../model/failover/unit-description.ts'
 import { pathOnHost } from '../../model/host-paths.ts'
 import { timezoneLabel } from '../../model/jobs/job-labels.ts'
 import type { JobPlan } from '../../model/jobs/job-plan.ts'
@@ -48,10 +49,7 @@ export async function jobHostsOf(
       project: { ...input.project, sharedData: [] },
       anonymousVolumes: input.anonymousVolumes.filter((name) => name !== service),
     },
-    service,
-    members: [service],
-    policy: { isExclusive: false, isExplicit: true, lossMax: undefined },
-    backup: undefined,
+    unit: describeJob(service),
     voters: votersMin,
     capable: [...(await recovery.knowingJobs()).map(({ name }) => name), ...state.unobservedHosts],
   })

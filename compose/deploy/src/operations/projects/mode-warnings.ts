@@ -27,7 +27,7 @@ export async function modeWarnings(
   const warnings = sharedDataWarnings(model, Object.keys(placed))
   const involved = Object.entries(placed).flatMap(([service, { replicas }]) => {
     if (markedMounts(model, [service]).length === 0) return []
-    const unit = standbys.find((each) => (each.members ?? [each.service]).includes(service))
+    const unit = standbys.find((each) => each.members.includes(service))
     const hasBackups = backupPolicyOf(model.project.services[service]?.labels, model.defaultBackup) !== undefined
     return unit || hasBackups ? [...Object.values(replicas), unit?.standby] : []
   })

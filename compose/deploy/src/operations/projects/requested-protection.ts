@@ -1,6 +1,6 @@
 /** Which services ask for backups or a standby, and which of them a deployment has not served. */
 import { backupPolicyOf } from '../../model/backups/backup-policy.ts'
-import { failoverPolicyOf, isInUnit } from '../../model/failover/failover-policy.ts'
+import { asksForOwnFailover, isInUnit } from '../../model/failover/failover-policy.ts'
 import { unitsWith } from '../../model/failover/failover-records.ts'
 import { composeIdentity } from '../../model/labels.ts'
 import { union } from '../../model/lists.ts'
@@ -24,7 +24,7 @@ export function unprotectedServices(
       const { defaultBackup, defaultFailover } = record.services[service] ?? {}
       const lacksStandby = !awaitsHosts && unitsWith(record, service).some(([, { standby }]) => standby === '')
       const asks =
-        backupPolicyOf(Labels, defaultBackup) ?? failoverPolicyOf(Labels, defaultFailover) ?? isInUnit(Labels)
+        backupPolicyOf(Labels, defaultBackup) || asksForOwnFailover(Labels, defaultFailover) || isInUnit(Labels)
       return asks && (!isSetUp || unobservedHosts.includes(host) || lacksStandby) ? service : []
     }),
   )

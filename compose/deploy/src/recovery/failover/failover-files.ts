@@ -2,16 +2,16 @@
 
 import fs from 'node:fs/promises'
 import * as z from 'zod/mini'
+import { migratedPlan, type StoredPlan } from '../../migrations/failover-plans.ts'
+import { migratedRole, type StoredContainerIds } from '../../migrations/failover-roles.ts'
 import { jsonFileIn, recoveryDirectory } from '../../model/backups/recovery-plan.ts'
-import { type FailoverPlan, permitPathOf } from '../../model/failover/failover-plan.ts'
-import { migratedPlan, type StoredPlan, unitPlanFormat } from '../../model/failover/released-plan.ts'
+import { type FailoverPlan, permitPathOf, planFormat } from '../../model/failover/failover-plan.ts'
 import { union } from '../../model/lists.ts'
 import { storedFormat, storedJson } from '../../model/stored-json.ts'
 import { writeAtomically } from './atomic-write.ts'
 import type { UnitState } from './role-file.ts'
 
-/** Release 0.7.0 reads and writes only `containerId`. */
-type StoredRole = Omit<UnitState, 'containerIds'> & { containerId?: string; furtherIds?: string[] }
+type StoredRole = Omit<UnitState, 'containerIds'> & StoredContainerIds
 
 const text = z.string()
 /** These names become paths. */
@@ -41,12 +41,7 @@ export class FailoverFiles {
 
   /** @throws Refusal if the file is damaged or has a newer format */
   async plan(unit: string): Promise<FailoverPlan | undefined> {
-    const stored = await this.#read<StoredPlan>(
-      jsonFileIn('failovers', unit),
-      planSchema,
-      redeployAdvice,
-      unitPlanFormat,
-    )
+    const stored = await this.#read<StoredPlan>(jsonFileIn('failovers', unit), planSchema, redeployAdvice, planFormat)
     return stored && migratedPlan(stored)
   }
 
@@ -61,11 +56,10 @@ export class FailoverFiles {
       roleSchema,
       `Delete the file. ${redeployAdvice}`,
     )
-    if (stored === undefined) return undefined
-    const { containerId, furtherIds = [], ...state } = stored
-    return { ...state, containerIds: containerId ? [containerId, ...furtherIds] : [] }
+    return stored && migratedRole(stored)
   }
 
+  /** Release 0.9.0 reads the IDs only from `containerId` and `furtherIds`. */
   saveRole(unit: string, state: UnitState | undefined): Promise<void> {
     const [containerId, ...furtherIds] = state?.containerIds ?? []
     return this.#writeOrRemove(

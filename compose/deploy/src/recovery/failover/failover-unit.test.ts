@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { setImmediate } from 'node:timers/promises'
 import { type Ownership, ownershipText, parseOwnership, withSwappedHosts } from 'registry/ownership'
-import { migratedPlan } from '../../model/failover/released-plan.ts'
+import { migratedPlan } from '../../migrations/failover-plans.ts'
 import { FailoverUnit } from './failover-unit.ts'
 import { RunningHosts } from './running-hosts.ts'
 

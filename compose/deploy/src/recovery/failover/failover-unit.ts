@@ -12,7 +12,7 @@ import {
 } from 'registry/ownership'
 import { removePlaceholders } from '../../engine/placeholders.ts'
 import { type BackupChange, type BackupJob, repositoryNameOf } from '../../model/backups/recovery-plan.ts'
-import { type FailoverPlan, type Peer, unitNameOf } from '../../model/failover/failover-plan.ts'
+import { type FailoverPlan, isHandedOverAtShutdown, type Peer, unitNameOf } from '../../model/failover/failover-plan.ts'
 import {
   type Decision,
   type Facts,
@@ -101,7 +101,7 @@ export class FailoverUnit {
 
   /** @param stored the content of the file with this host's role */
   constructor(context: FailoverContext, services: UnitServices, plan: FailoverPlan, stored: UnitState | undefined) {
-    const { id, isExclusive, peers, data, unit } = plan
+    const { id, isExclusive, takeoverAfter, peers, data } = plan
     this.plan = plan
     this.#context = context
     this.#services = services
@@ -109,13 +109,15 @@ export class FailoverUnit {
     this.#steps = new BackgroundSteps(context, this.#name)
     this.#file = new RoleFile(context.failoverFiles, plan, stored)
     this.#state = this.#file.state
-    const takeoverAfter = unit?.takeoverAfter ?? (data ? timing.waitWithData : 0)
     const pairing = { plan: id, host: context.host, peer: peers[0]?.name ?? '', isExclusive, takeoverAfter }
     this.machine = new OwnershipMachine(pairing, this.#state, context.clock())
     this.#containers = new UnitContainers(context, plan, this.#state, stored?.plan === id && 'stopped' in stored)
     this.#fence = new UnitFence(context, this.#steps, plan, this.#state)
     this.#standby = data && new UnitStandby(context, services.callWorker, { ...plan, data })
-    this.rounds = unit && data && new UnitRounds(context, { ...services, steps: this.#steps }, { ...plan, data })
+    this.rounds =
+      data && plan.hasMirror
+        ? new UnitRounds(context, { ...services, steps: this.#steps }, { ...plan, data })
+        : undefined
     this.#checks = new StandbyChecks(context, plan, services.callWorker)
     this.#shares = new ShareChecks(context, plan, services.callWorker)
     this.#handoverChecks = new HandoverChecks(context, {
@@ -379,7 +381,7 @@ export class FailoverUnit {
       const ownership = await prepare()
       state.handoverIndex = this.machine.index
       await this.#file.save()
-      await this.write({ ...ownership, stopped: state.stopped, isHandingOver: undefined }, state.handoverIndex)
+      await this.write({ ...ownership, stopped: this.#publishedStopped, isHandingOver: undefined }, state.handoverIndex)
       if (this.machine.saved.epoch === epoch) throw new Error('the state of the standby has changed')
     } finally {
       this.#isHandingOver = false
@@ -397,6 +399,11 @@ export class FailoverUnit {
 
   get #peer(): Peer | undefined {
     return this.plan.peers.find(({ name }) => name === this.machine.peer)
+  }
+
+  /** Only the containers of a group stay stopped after a takeover. */
+  get #publishedStopped(): string[] | undefined {
+    return this.plan.unit && this.#state.stopped
   }
 
   get #isSpare(): boolean {
@@ -428,8 +435,9 @@ export class FailoverUnit {
   /** Publishes which containers are stopped, and the state of the mirror. Any write also settles a handover whose own write is in doubt. */
   #ownWrite(): KeyWrite | undefined {
     const { current, index } = this.machine
-    const { stopped, handoverIndex } = this.#state
-    if (!current || !this.plan.unit || !this.isInCharge || this.#isHandingOver) return undefined
+    const { handoverIndex } = this.#state
+    const stopped = this.#publishedStopped
+    if (!current || !this.isInCharge || this.#isHandingOver) return undefined
     const isHandingOver = handoverIndex === undefined ? undefined : current.isHandingOver
     const isDue =
       handoverIndex === index || isHandingOver !== current.isHandingOver || `${stopped}` !== `${current.stopped}`
@@ -491,7 +499,7 @@ export class FailoverUnit {
   #facts(): Facts {
     const { host, now, clock } = this.#context
     const { machine } = this
-    const { peers, unit, isExclusive } = this.plan
+    const { peers, isExclusive } = this.plan
     const { hosts } = this.#services
     const failed = (purpose: string, text: string): string =>
       this.#steps.failures.has(purpose)
@@ -504,7 +512,7 @@ export class FailoverUnit {
     const { swaps, writesEnd = now() + remaining } = this.#state
     const asStandby = (): string =>
       stall ||
-      (unit && this.#services.isShuttingDown() ? `${host} is shutting down` : '') ||
+      (isHandedOverAtShutdown(this.plan) && this.#services.isShuttingDown() ? `${host} is shutting down` : '') ||
       failed('save the role', 'write to its disk') ||
       failed('prepare', 'prepare the service') ||
       (this.#hasPlaceholder ? '' : `${host} is still preparing`) ||

@@ -8,6 +8,7 @@ import { parsePlannedWork, plannedWorkKey } from 'registry/planned-work'
 import { removePlaceholders } from '../../engine/placeholders.ts'
 import type { BackupChange } from '../../model/backups/recovery-plan.ts'
 import { messageOf } from '../../model/errors.ts'
+import { isHandedOverAtShutdown } from '../../model/failover/failover-plan.ts'
 import type { FailoverContext } from '../context.ts'
 import { FailoverUnit, type UnitServices } from './failover-unit.ts'
 import { Handover } from './handover.ts'
@@ -143,7 +144,7 @@ export class Failovers {
     const start = clock()
     this.#shutdownEndsAt = start + shutdownTimeouts.total
     const handovers = [...this.#units]
-      .filter(([, { plan, isInCharge }]) => plan.unit && plan.peers.length > 0 && isInCharge)
+      .filter(([, { plan, isInCharge }]) => isHandedOverAtShutdown(plan) && plan.peers.length > 0 && isInCharge)
       .map(([name, unit]) =>
         this.handOverUnit(name, start + shutdownTimeouts.copy).then(
           () => unit.until(() => !unit.machine.current?.isStarting || clock() > this.#shutdownEndsAt),

@@ -5,7 +5,7 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import type { Millis } from 'registry/model'
 import { type FailoverPlan, membersOf, type ReadOnlyPath } from '../../model/failover/failover-plan.ts'
-import { imagesOf, publishedPortsOf, readOnlyPathsOf } from '../../model/failover/start-requirements.ts'
+import { imagesOf, publishedPortsOf } from '../../model/failover/start-requirements.ts'
 import { directoryOf } from '../../model/host-paths.ts'
 import { composeIdentity } from '../../model/labels.ts'
 import { clashOf, type PublishedPort } from '../../model/placement/ports.ts'
@@ -83,12 +83,11 @@ export class StandbyChecks {
 
   /** A container that stays stopped needs only the paths without which Docker refuses to create it. */
   #neededPaths(stopped: readonly string[]): ReadOnlyPath[] {
-    const { containers, data, readOnlyPaths } = this.#plan
+    const { containers, readOnlyPaths } = this.#plan
     const needed = containers.flatMap(({ name, request }) =>
       requestedMounts(request).flatMap(({ source, mustExist }) => (mustExist || !stopped.includes(name) ? source : [])),
     )
-    const all = readOnlyPaths ?? readOnlyPathsOf(containers, data?.volumes).map((path) => ({ path, hasContent: false }))
-    return all.filter(({ path }) => needed.includes(path))
+    return readOnlyPaths.filter(({ path }) => needed.includes(path))
   }
 
   /** While the worker does not respond, its last result stays. */

@@ -28,7 +28,9 @@ export class UnitStandby {
   async update(ownership: Ownership | undefined, swaps: number): Promise<void> {
     const handoverIndex = handoverIndexOf(this.#context.host, ownership?.takeovers[0])
     const source =
-      ownership && this.#plan.unit ? { owner: ownership.owner, epoch: ownership.epoch, swaps, handoverIndex } : null
+      ownership && this.#plan.hasMirror
+        ? { owner: ownership.owner, epoch: ownership.epoch, swaps, handoverIndex }
+        : null
     const refusals = this.#refusals
     if (source) this.#openEpoch = source.epoch
     const state = await this.#callWorker('standBy', this.#plan, source)
@@ -63,13 +65,13 @@ export class UnitStandby {
   /** Why this host must not start from its copies; '' if it may. @param writesEnd when the owner has stopped writing at the latest, by the wall clock */
   obstacle(epoch: number, swaps: number, writesEnd: Millis): string {
     const { host, now } = this.#context
-    const { data, unit } = this.#plan
+    const { data, hasMirror } = this.#plan
     const { backup, backupFailure } = this.#state
     const isOutdated = swaps === 0 && (backup?.counter ?? 0) <= (data.outdatedCounter ?? -1)
     const copies = {
       mirrorAt: this.#mirrorTimeIn(epoch),
       backupAt: backup?.epoch === swaps && !isOutdated ? backup.at : undefined,
-      mayHaveMirror: unit !== undefined,
+      mayHaveMirror: hasMirror,
     }
     const obstacle = dataObstacle(host, data.lossMax, copies, writesEnd, now())
     return obstacle && backupFailure ? `${host} cannot use its backups: ${backupFailure}`.slice(0, 400) : obstacle

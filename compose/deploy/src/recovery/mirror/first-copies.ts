@@ -1,10 +1,15 @@
 /** Begins a mirror with files that the host has already, so that only the differences travel. The first round compares all of these files. */
-import { hash } from 'node:crypto'
 import fs from 'node:fs'
 import { posix } from 'node:path'
-import * as z from 'zod/mini'
 import { MountTable } from '../../helper/files/mount-table.ts'
 import { isWithin } from '../../helper/protocol.ts'
+import {
+  type UnpackedList,
+  unpackedDirectoriesIn,
+  unpackedDirectoryOf,
+  unpackedFolder,
+  unpackedSchema,
+} from '../../migrations/failover-unpacked.ts'
 import { jsonFileIn } from '../../model/backups/recovery-plan.ts'
 import type { RecoveryContext } from '../context.ts'
 import { removePaths } from '../programs.ts'
@@ -12,12 +17,6 @@ import { localRepository } from '../repositories.ts'
 import type { Mirror } from './mirror.ts'
 import type { MirrorCopy } from './mirror-copy.ts'
 import type { UnitPart } from './unit-parts.ts'
-
-/** Release 0.8.0 lists the backups that it has unpacked in this folder. */
-export const unpackedFolder = 'unpacked'
-const unpackedSchema = z.object({
-  copies: z.record(z.string().check(z.regex(/\/\.rollcall-standby-\w{16}$/)), z.unknown()),
-})
 
 /** @param mayReuseData whether the data from before a handover may become the mirror, as far as that data is proven */
 export async function adoptOldData(
@@ -33,8 +32,8 @@ export async function adoptOldData(
   for (const { job, item, copy } of parts) {
     const oldCopy = provenPaths.includes(item.place.path) ? oldCopies[item.place.path] : undefined
     if (oldCopy !== undefined && !copy.exists) await adoptOldCopy(context, oldCopy, copy)
-    const id = hash('sha256', `${localRepository(context, job).url} ${item.name} ${item.place.path}`).slice(0, 16)
-    const directory = unpacked.find((each) => each.endsWith(id))
+    const repositoryUrl = localRepository(context, job).url
+    const directory = unpackedDirectoryOf(unpacked, { repositoryUrl, name: item.name, path: item.place.path })
     const [name] = directory && fs.existsSync(directory) ? fs.readdirSync(directory) : []
     if (name !== undefined && !copy.exists) tryRename(`${directory}/${name}`, copy.top)
   }
@@ -74,6 +73,6 @@ export async function removeUnpacked(context: RecoveryContext, project: string):
 }
 
 const unpackedCopiesOf = ({ root, files }: RecoveryContext, project: string): string[] =>
-  Object.keys(
-    files.readIfIntact<{ copies: object }>(jsonFileIn(unpackedFolder, project), unpackedSchema)?.copies ?? {},
-  ).map((directory) => root + directory)
+  unpackedDirectoriesIn(files.readIfIntact<UnpackedList>(jsonFileIn(unpackedFolder, project), unpackedSchema)).map(
+    (directory) => root + directory,
+  )

@@ -3,11 +3,12 @@ import type { Duplex } from 'node:stream'
 import { setTimeout as pause } from 'node:timers/promises'
 import type { Millis } from 'registry/model'
 import { outdatesMirror } from 'registry/ownership'
+import { unpackedFolder } from '../../migrations/failover-unpacked.ts'
 import { messageOf } from '../../model/errors.ts'
 import type { StandbyBackup, StandbyBackups } from '../backups/standby-backups.ts'
 import type { RecoveryContext } from '../context.ts'
 import { NoRoomForRestore } from '../restored-data.ts'
-import { removeUnpacked, unpackedFolder } from './first-copies.ts'
+import { removeUnpacked } from './first-copies.ts'
 import { Mirror } from './mirror.ts'
 import { type MirrorMoment, mirrorsFolder } from './mirror-records.ts'
 import { type ExpectedRounds, serveRounds } from './mirror-session.ts'
@@ -85,7 +86,7 @@ export class StandbyData {
     this.#backups = backups
   }
 
-  /** Call every few seconds. @param source undefined for a service with labels */
+  /** Call every few seconds. @param source undefined unless this host accepts rounds */
   async standBy(plan: PlanWithData, source: MirrorSource | undefined): Promise<StandbyState> {
     const gate = source && this.#open(plan, source)
     const { backup, backupFailure } = await this.#newestBackup(plan)
@@ -128,7 +129,7 @@ export class StandbyData {
     const { epoch, lastCopy, notBefore } = request
     const outdatedCounter = lastCopy && 'outdatedCounter' in lastCopy ? lastCopy.outdatedCounter : -1
     const restore = (): Promise<Millis> => this.#backups.restore(plan, outdatedCounter, notBefore)
-    if (!plan.unit) return restore()
+    if (!plan.hasMirror) return restore()
     const mirror = this.#mirrorOf(plan.project)
     this.refuseRounds(plan.project)
     this.proofOf(plan.project).pause()
@@ -193,7 +194,7 @@ export class StandbyData {
         listing.result = result
         listing.pending = undefined
       })
-    if (!plan.unit) await listing.pending
+    if (!plan.hasMirror) await listing.pending
     else if (!isOverdue) await Promise.race([listing.pending, pause(listingTimeout, undefined, { ref: false })])
     return listing.result
   }
