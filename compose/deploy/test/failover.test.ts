@@ -229,7 +229,7 @@ describe('failover', () => {
     assert.equal(await roles(), 'host1 host2 unarmed')
     assert.equal((await bench.ownership('twin')).isArmed, true)
     assert.equal(await failOver('worker'), 0, bench.report())
-    assertMentions(bench.log, 'Stopping worker on host1')
+    assertMentions(bench.log, 'host1 is handing worker over')
     await bench.pass(3)
     assert.deepEqual(bench.running('worker'), ['host2 v1'])
   })
@@ -282,7 +282,7 @@ describe('failover', () => {
     await bench.pass(5)
     bench.write('host3', 'newest')
     assert.equal(await failOver('db'), 1)
-    assertMentions(bench.log, 'host2 still has a container of db')
+    assertMentions(bench.log, 'host2 is still removing its old container', 'db stays on host3')
     bench.engineOf('host2').failing = undefined
     await bench.pass(6)
     assert.equal(await failOver('db'), 0, bench.report())
@@ -352,25 +352,53 @@ describe('failover', () => {
 
   it('by hand loses no data, and keeps the service running if the last backup fails', async () => {
     await upWithBackup()
-    bench.restic.intercept = (call) => call.startsWith('upload') && Promise.reject(new Error('the disk is full'))
+    const isLastBackup = (call: string) => call.startsWith('upload') && bench.running('db').length === 0
+    bench.restic.intercept = (call) => isLastBackup(call) && Promise.reject(new Error('the disk is full'))
     assert.equal(await failOver('db'), 1)
     assertMentions(bench.log, 'the disk is full', 'db stays on host2')
+    await bench.pass(3)
     assert.deepEqual(bench.running('db'), ['host2 v1'])
+    assert.equal((await bench.ownership('db')).isHandingOver, undefined)
     bench.restic.intercept = () => {}
     assert.equal(await failOver('db'), 0, bench.report())
     assert.deepEqual([bench.running('db'), bench.contents('host3')], [['host3 v1'], ['later', 'later']])
   })
 
-  for (const signal of ['SIGINT', 'SIGHUP'] as const)
-    it(`by hand starts the service again after ${signal} during the last backup`, async () => {
-      await upWithBackup()
-      const ofMocha = process.listeners(signal)
-      const ofCommand = () => process.listeners(signal).filter((each) => !ofMocha.includes(each))
-      bench.restic.intercept = (call) => call.startsWith('upload') && ofCommand()[0]?.(signal)
-      assert.equal(await failOver('db'), 1)
-      assertMentions(bench.log, 'interrupted', 'db stays on host2')
-      assert.deepEqual([bench.running('db'), ofCommand()], [['host2 v1'], []])
-    })
+  it('by hand starts the service again if the recovery process is killed during the last backup', async () => {
+    await upWithBackup()
+    const { promise, resolve } = Promise.withResolvers<void>()
+    bench.restic.intercept = (call) =>
+      call.startsWith('upload') && bench.running('db').length === 0 && new Promise(() => resolve())
+    void bench.processes.get('host2')!.process.failovers.handOverUnit('shop.db')
+    await bench.during(promise)
+    await bench.startProcess('host2')
+    await bench.pass(5)
+    assert.deepEqual(bench.running('db'), ['host2 v1'])
+    assert.deepEqual(bench.contents('host2'), ['later', 'later'])
+    assert.equal((await bench.ownership('db')).isHandingOver, undefined)
+  })
+
+  it('by hand removes the mark of a failed handover, which an owner of release 0.9.0 leaves in the key', async () => {
+    await upWithBackup()
+    const { failovers } = bench.processes.get('host2')!.process
+    failovers.handOverUnit = async () => {
+      await changeOwnership(bench.agent.client, 'shop', 'db', (ownership) => ({ ...ownership!, isHandingOver: true }))
+      throw new Error('the disk is full')
+    }
+    assert.equal(await bench.runCommand(failover, ['--yes', 'shop', 'db']), 1)
+    assertMentions(bench.log, 'the disk is full', 'db stays on host2')
+    assert.equal((await bench.ownership('db')).isHandingOver, undefined)
+  })
+
+  it('by hand keeps a service that may run twice running throughout', async () => {
+    await up({ worker: worker() })
+    const counts = new Set<number>()
+    bench.intercept(() => void counts.add(bench.running('worker').length))
+    assert.equal(await failOver('worker'), 0, bench.report())
+    await bench.pass(3)
+    assert.deepEqual(counts, new Set([1, 2]))
+    assert.deepEqual(bench.running('worker'), ['host2 v1'])
+  })
 
   it('by hand returns the service with its own data if the standby cannot read the backup', async () => {
     await upWithBackup()

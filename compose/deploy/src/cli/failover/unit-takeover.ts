@@ -5,13 +5,12 @@ import {
   backlogText,
   currentBacklog,
   dataUnit,
-  fewHostsReason,
   lossText,
   type Ownership,
   outdatesMirror,
   withSwappedHosts,
 } from 'registry/ownership'
-import type { ContainerOnHost, Host } from '../../engine/hosts.ts'
+import type { Host } from '../../engine/hosts.ts'
 import { describeBackup } from '../../model/backups/backup-order.ts'
 import type { DataSet } from '../../model/backups/recovery-plan.ts'
 import type { ContainerSummary } from '../../model/docker-shapes.ts'
@@ -30,11 +29,12 @@ import { listBackups, reportedBackups } from '../../resources/backups/backup-lis
 import type { Resources } from '../../resources/resources.ts'
 import { changeOwnership, readOwnership } from '../../store/ownership-records.ts'
 import { inRegistry } from '../../store/records.ts'
-import { deferInterruption } from '../interruption.ts'
 
 const pollInterval: Millis = 250
 /** After `up` or a takeover, the standby needs a moment. */
 const armingTimeout: Millis = 20_000
+/** An owner starts its containers again within this time after a handover has failed. */
+const resumeTimeout: Millis = 5000
 const migrationAdvice = 'so run "up" afterwards to repeat any migration'
 
 interface Unit {
@@ -106,12 +106,13 @@ export async function planTakeover(
   const standby = deployment.reachableHost(before.standby, listOf(members), `Try again when ${before.standby} is back.`)
   const owner = current && deployment.reachableHost(current.host, listOf(members))
   const hasData = sets.length > 0
-  const awaitsStandby = (): boolean =>
-    owner !== undefined && !hasData && !before.members && !before.isArmed && before.reason !== fewHostsReason
+  // A unit that may run twice starts on the standby before it stops on the owner.
+  const stoppingOwner = before.isExclusive ? owner : undefined
+  const awaitsStandby = (): boolean => owner !== undefined && !stoppingOwner && !before.isArmed
   for (const start = clock.now(); awaitsStandby() && clock.now() - start < armingTimeout; before = await read())
     await clock.pause(pollInterval)
   if (awaitsStandby()) throw new Refusal(`${standby.name} cannot take over. ${before.reason}.`)
-  if (!(owner && before.members) && (await containersOn(standby, unit)).length > 0)
+  if (!stoppingOwner && (await containersOn(standby, unit)).length > 0)
     throw new Refusal(`${standby.name} still has a container of ${title}. Run "docker logs ${recoveryService}" there.`)
   if (owner === undefined) await requireSilent(resources, [before.owner], title)
   if (owner && service !== dataUnit && current?.container.State !== 'running')
@@ -137,9 +138,8 @@ export async function planTakeover(
     text: [`Failing ${listOf(members)} of project ${project} over to ${standby.name}:`, ...lines].join('\n  - '),
     async start() {
       formerData = owner && hasData ? await identifyData(deployment, owner, members) : undefined
-      const running = owner && current && { host: owner, id: current.container.Id }
-      if (owner && before.members) await handOver(resources, deployment, unit, before, owner)
-      else await swapHosts(resources, deployment, unit, before, running)
+      if (stoppingOwner) await handOver(resources, deployment, unit, before, stoppingOwner)
+      else await swapHosts(resources, deployment, unit, before, { isOwnerDown: owner === undefined })
     },
     async finish() {
       const after = await untilTakenOver(resources, unit, standby, owner !== undefined)
@@ -154,17 +154,19 @@ export async function planTakeover(
   }
 }
 
-/** For a running owner of a unit that `x-rollcall` has formed. */
+/** The owner stops the containers, sends the last changes and changes the key. */
 async function handOver(
-  { log }: Resources,
+  resources: Resources,
   deployment: LockedProject,
-  { project, service, title, read }: Unit,
+  unit: Unit,
   before: Ownership,
   owner: Host,
 ): Promise<void> {
-  log(`${owner.name} is handing ${title} over, and continues if you interrupt this command`)
+  const { project, service, title, read } = unit
+  resources.log(`${owner.name} is handing ${title} over, and continues if you interrupt this command`)
   await deployment.confirmLock()
   await deployment.recovery.call(owner, 'handOver', { project, service }).catch(async (error) => {
+    if (before.members === undefined) await endFailedHandover(resources, unit, before)
     if ((await read()).epoch > before.epoch) return
     throw error instanceof HostUnreachable
       ? error
@@ -172,52 +174,47 @@ async function handOver(
   })
 }
 
-/** For an owner that is down, and for a service with labels, whose hosts may be too old for a handover. @param running the container, unless the owner is down */
-async function swapHosts(
-  { registry, log }: Resources,
-  deployment: LockedProject,
-  { project, service, title, sets, read }: Unit,
+/** An owner of release 0.9.0 removes `isHandingOver` only from the key of a group. That mark would block all deployments. */
+async function endFailedHandover(
+  { registry, clock }: Resources,
+  { project, service, read }: Unit,
   before: Ownership,
-  running: ContainerOnHost | undefined,
 ): Promise<void> {
-  // Without an armed standby, the owner's fence does not expire, so the container must stop first.
-  const stopped = sets.length > 0 || !before.isArmed ? running : undefined
-  const interruption = deferInterruption('failover', log)
+  const isMarked = (ownership: Ownership | undefined): ownership is Ownership =>
+    ownership?.isHandingOver === true && ownership.epoch === before.epoch
+  for (const start = clock.now(); clock.now() - start < resumeTimeout; await clock.pause(pollInterval))
+    if (!isMarked(await read())) return
+  await inRegistry(() =>
+    changeOwnership(registry, project, service, (ownership) =>
+      isMarked(ownership) ? { ...ownership, isHandingOver: undefined } : ownership,
+    ),
+  )
+}
+
+/** Changes only the key, because nothing must stop first: the owner is down, or the unit may run twice. */
+async function swapHosts(
+  { registry }: Resources,
+  deployment: LockedProject,
+  { project, service, title }: Unit,
+  before: Ownership,
+  { isOwnerDown }: { isOwnerDown: boolean },
+): Promise<void> {
+  const swap = (ownership: Ownership | undefined): Ownership => {
+    // The standby has not waited for the user's confirmation, which accepts any loss.
+    if (isOwnerDown && ownership?.owner === before.standby)
+      return ownership.lossLimit ? { ...ownership, lossLimit: undefined } : ownership
+    const isUnchanged =
+      ownership?.epoch === before.epoch && ownership.standby === before.standby && !ownership.isSuspended
+    if (isUnchanged && (ownership.isArmed || isOwnerDown)) return withSwappedHosts(ownership)
+    throw new Refusal(`the owner or the standby of ${title} has changed meanwhile. Run the command again.`)
+  }
   try {
-    if (stopped) {
-      log(`Stopping ${service} on ${stopped.host.name}`)
-      await stopped.host.engine.containers.stop(stopped.id)
-      interruption.signal.throwIfAborted()
-    }
-    if (stopped && sets.length > 0) {
-      // The service must stay stopped until its data has been copied, also after an interruption.
-      const [outcome] = Object.values(await deployment.recovery.backUp(stopped.host, sets, true))
-      const failure = outcome?.failures[before.standby]
-      if (failure !== '') throw new Refusal(`the last backup has failed: ${failure}`)
-    }
     await deployment.confirmLock()
-    interruption.signal.throwIfAborted()
-    await inRegistry(() =>
-      changeOwnership(registry, project, service, (ownership) => {
-        // The standby has not waited for the user's confirmation, which accepts any loss.
-        if (!running && ownership?.owner === before.standby)
-          return ownership.lossLimit ? { ...ownership, lossLimit: undefined } : ownership
-        const isUnchanged =
-          ownership?.epoch === before.epoch && ownership.standby === before.standby && !ownership.isSuspended
-        if (isUnchanged && (ownership.isArmed || !running || stopped))
-          return { ...withSwappedHosts(ownership), isLossless: stopped !== undefined && sets.length > 0 }
-        throw new Refusal(`the owner or the standby of ${title} has changed meanwhile. Run the command again.`)
-      }),
-    )
+    await inRegistry(() => changeOwnership(registry, project, service, swap))
   } catch (error) {
-    // If the write has taken effect after all, the host fences and removes the container.
-    if (stopped && (await read().catch(() => before)).epoch === before.epoch)
-      await stopped.host.engine.containers.start(stopped.id)
     throw new Refusal(
       `${messageOf(error).replace(/\.$/, '')}. ${title.replace(/^the /, 'The ')} stays on ${before.owner}.`,
     )
-  } finally {
-    interruption.end()
   }
 }
 
@@ -258,8 +255,7 @@ function describeHandover({ service, members }: Unit, ownership: Ownership): Dat
       source: 'mirror',
       step: `Update the mirror on ${ownership.standby}${backlog ? ` (${backlogText(backlog)})` : ''}. Then stop ${listOf(members)}, and send the last changes.`,
     }
-  const start = ownership.members ? 'Copy most of the data. Then stop' : 'Stop'
-  return { source: 'backup', step: `${start} ${listOf(members)}, and make a last backup.` }
+  return { source: 'backup', step: `Copy most of the data. Then stop ${listOf(members)}, and make a last backup.` }
 }
 
 async function describeLoss(
