@@ -129,7 +129,8 @@ async function measureBackup(title: string, repository: string, directory: strin
   const target = { host: 'host2', files: new RecoveryFiles(cluster.pathOn('host2', '')) }
   await askProcess(target, 'reload')
   const [before, start] = [await writtenSoFar(), performance.now()]
-  const outcome = await askProcess(target, 'backUp', repository)
+  const { [repository]: outcome } = await askProcess(target, 'backUpNow', [repository], false)
+  assert.ok(outcome)
   assert.deepEqual(Object.values(outcome.failures), [''])
   const duration = (performance.now() - start) / 1000
   const pause = Math.round(outcome.pause / 10) / 100

@@ -4,7 +4,6 @@ import fs from 'node:fs'
 import { assertMentions } from '../../../test/mentions.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
 import { overviewOf } from './histories/bench-status.ts'
-import { target } from './project-bench.ts'
 import { UnitBench } from './unit-bench.ts'
 
 const hour = 3_600_000
@@ -123,14 +122,6 @@ describe('backup ls', function () {
     fs.cpSync(source!, copy!, { recursive: true, preserveTimestamps: true })
     bench.contextOf('host3').files.saveSettings(bench.contextOf('host2').files.settings()!)
     assert.deepEqual((await bench.expect('backup ls shop')).match(/(?<=^db .*)host2.*/gm), ['host2, host3'])
-  })
-
-  it('does not ask a host of an older release for the size', async () => {
-    await bench.expect('compose up -d')
-    await bench.expect(`backup target ${target}`)
-    await backUp(0)
-    bench.setRelease('host2', 4)
-    assert.equal((await summary())['SIZE ON HOSTS'], 'unknown on host2')
   })
 
   it('advises a label in a cluster without backups', async () => {

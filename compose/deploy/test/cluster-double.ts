@@ -36,7 +36,7 @@ export class ClusterDouble {
   readonly environment = { DOCKER_CONFIG: this.directory, DOCKER_HOST: `unix://${this.directory}/none` }
   /** By the host in an ssh URL. */
   readonly machines: Record<string, MachineDouble> = {}
-  gossip: { Name: string; Addr: string; Status: number }[] = []
+  gossip: { Name: string; Addr: string; Status: number; Tags?: Record<string, string> }[] = []
   catalog: { Node: string; Address: string; isExternal?: boolean }[] = []
   readonly tunnelHosts: TunnelHostShape[] = []
   isSecured = false

@@ -91,7 +91,7 @@ export class Site {
     const scope = { checkout: this.checkout, otherMounts: this.otherMounts.map((path) => `files/${path}`) }
     const uploaded = channel
       .receive<number>()
-      .then((version) => upload(channel, this.#tree, mounts, { uid: 0, gid: 0 }, { version, ...scope }))
+      .then(() => upload(channel, this.#tree, mounts, { uid: 0, gid: 0 }, scope))
       .finally(() => toHost.end())
     await Promise.allSettled([served, uploaded])
     await served

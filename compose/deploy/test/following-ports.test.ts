@@ -62,13 +62,9 @@ describe('the label rollcall.publish', function () {
     })
     afterEach(() => bench.close())
 
-    function announce(
-      Node: string,
-      owners: PortOwner[] = [],
-      release: { forwardsPorts?: true } = { forwardsPorts: true },
-    ) {
+    function announce(Node: string, owners: PortOwner[] = []) {
       const lists = { nameservers: [], ranges: [], projects: [], parts: [], routed: [], claims: [], forwarded: [] }
-      const Meta = withPortOwners(networksMeta({ ...lists, mtu: 1420, ...release }), owners)
+      const Meta = withPortOwners(networksMeta({ ...lists, mtu: 1420, forwardsPorts: true }), owners)
       const Service = { ID: 'rollcall-network-0', Service: 'rollcall-network', Meta }
       return bench.agent.json('/v1/catalog/register', 'PUT', JSON.stringify({ Node, Address: '10.0.0.1', Service }))
     }
@@ -134,8 +130,12 @@ describe('the label rollcall.publish', function () {
       assertMentions(await bench.apply(file, 1), 'port 222/tcp of git', 'sftp publishes')
     })
 
-    it('names the hosts of an older release', async () => {
-      await announce('host3', [], {})
+    it('names the hosts without the private network', async () => {
+      await bench.agent.json(
+        '/v1/catalog/deregister',
+        'PUT',
+        JSON.stringify({ Node: 'host3', ServiceID: 'rollcall-network-0' }),
+      )
       matchSnapshot(warningsIn(await bench.apply({ git: following('222', ssh) })).filter((line) => /host3/.test(line)))
     })
   })

@@ -128,12 +128,6 @@ describe('a further target', () => {
       assertMentions(await bench.expect('backup target'), 'no further target')
       assertMentions(await bench.expect(`backup target ${target}`), 'Warning', 'the locks stay')
     })
-
-    it('is refused while a host has release 0.8.0, which only causes a warning for an interval', async () => {
-      bench.setRelease('host1', 4)
-      assertMentions(await bench.expect(`backup target --append-only ${target}`, 1), 'host1', 'host upgrade')
-      assertMentions(await bench.expect(`backup target --interval 1d ${target}`), 'Warning', 'host1', 'host upgrade')
-    })
   })
 
   it('is listed with its options, which change without the credentials', async () => {

@@ -18,10 +18,9 @@ export async function helperOf(serveChannel: (channel: Channel) => Promise<void>
   )
   failure.catch(() => {})
   const channel = new Channel(toPlugin, toHost)
-  const version = await channel.receive()
+  await channel.receive()
   return {
     channel,
-    version,
     converse: (work) => Promise.race([work(channel), failure]),
     close: async () => {
       toHost.end()
@@ -45,5 +44,5 @@ export async function converseInProcess<T>(
     symlinkSync(root + source, base + target)
   }
   const helper = await helperOf((channel) => serve(channel, base, () => {}))
-  return helper.converse((channel) => conversation(channel, Number(helper.version))).finally(helper.close)
+  return helper.converse(conversation).finally(helper.close)
 }

@@ -82,11 +82,14 @@ describe('the history of a service', () => {
   })
 
   it('is found by protect on a host that the record does not name', async () => {
-    const network = bench.containerOn('host1', 'network')!
-    network.Labels['rollcall.recovery'] = '4'
     await drainReceiver()
+    const key = 'rollcall/deploy/projects/shop'
+    const record = JSON.parse((await bench.agent.client.kv.text(key))!)
+    delete record.recoveryHosts.host1
+    await bench.agent.put(key, JSON.stringify(record))
+    const helper = bench.helperOn('host1')
+    await helper.call('applyPlan', 'shop', { jobs: [], received: [] }, []).finally(() => helper.close())
     assert.equal(bench.processes.has('host1'), false)
-    network.Labels['rollcall.recovery'] = '5'
     await bench.expect('protect')
     assertOnlyOn('host3')
     assert.equal(bench.processes.has('host1'), false)
@@ -198,12 +201,12 @@ describe('the history of a service', () => {
     assertOnlyOn('host3', Object.fromEntries(Object.entries(early).map(([id, time]) => [id, time - 5 * day])))
   })
 
-  it('is reported as stranded while the receiver does not listen, as in release 0.8.0', async () => {
+  it('is reported as stranded while the receiver does not listen', async () => {
     await drainReceiver()
     bench.historyLinks.unplug('10.210.3.253')
     await bench.advance(hour)
-    assertMentions(strandedNoticesOf(bench, 'host1'), 'host3', '0.8.0', 'host upgrade')
-    assertMentions(await bench.expect('protect', 1), 'shop.db', 'host upgrade')
+    assertMentions(strandedNoticesOf(bench, 'host1'), 'host3', 'is down', 'protect')
+    assertMentions(await bench.expect('protect', 1), 'shop.db', 'is down')
     await bench.startProcess('host3')
     await bench.advance(2 * minute)
     assertOnlyOn('host3')

@@ -228,10 +228,10 @@ describe('scheduled jobs', function () {
     assertMentions(await bench.expect('jobs logs shop report 1', 1), '"1"')
   })
 
-  it('fail `up` before any change for a mistake, an attached `up` or an older host', async () => {
+  it('fail `up` before any change for a mistake, an attached `up` or a host without the private network', async () => {
     assertMentions(await bench.apply({ web: {}, report: { labels: { 'rollcall.schedule': '3:30' } } }, 1), '"3:30"')
-    for (const engine of bench.engines) engine.find('network')!.Labels['rollcall.recovery'] = '3'
-    assertMentions(await bench.apply({ web: {}, report: job() }, 1), 'this release')
+    for (const engine of bench.engines) delete engine.find('network')!.Labels['rollcall.recovery']
+    assertMentions(await bench.apply({ web: {}, report: job() }, 1), 'lacks the private network')
     assertMentions(await bench.expect('compose up', 1), '-d')
     assert.deepEqual(
       bench.engines.flatMap(({ changes }) => changes),

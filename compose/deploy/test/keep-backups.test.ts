@@ -6,7 +6,6 @@ import { keepForText } from '../src/model/backups/keep-backups.ts'
 import { settingsOf } from '../src/model/failover/project-settings.ts'
 import { retentionWarnings } from '../src/operations/projects/recorded-retention.ts'
 import { keepForOf } from '../src/recovery/upkeep/project-retention.ts'
-import { RecoveryHosts } from '../src/resources/backups/recovery-hosts.ts'
 import { resourcesOf } from '../src/resources/resources.ts'
 import { resolvedProject } from './project-file.ts'
 import { UnitBench } from './unit-bench.ts'
@@ -65,7 +64,7 @@ describe('x-rollcall.keep-backups', function () {
   async function planned(): Promise<string[]> {
     const project = { ...resolvedProject('shop', bench.directory, bench.file), 'x-rollcall': bench.settings }
     const model = { project, directory: bench.directory, defaultBackup: settingsOf(project).backup }
-    const found = await retentionWarnings(new RecoveryHosts(resourcesOf(bench.cluster())), await record(), model)
+    const found = retentionWarnings(await record(), model)
     return found.map((warning) => `Warning: ${warning}`)
   }
 
@@ -142,16 +141,5 @@ describe('x-rollcall.keep-backups', function () {
     assert.deepEqual(warnings(await bench.expect(up)), announced)
     assert.deepEqual(warnings(await bench.expect(up)), announced)
     assert.equal((await record()).keepBackups, undefined)
-  })
-
-  it('warns of a receiver that runs an older release', async () => {
-    keep(undefined)
-    await bench.expect(up)
-    bench.setRelease((await receiver()) as 'host2', 4)
-    assert.deepEqual(await planned(), [])
-    keep('1y')
-    const announced = await planned()
-    matchSnapshot(announced)
-    assert.deepEqual(warnings(await bench.expect(up)), announced)
   })
 })

@@ -3,7 +3,6 @@ import assert from 'node:assert/strict'
 import fs from 'node:fs'
 import { assertMentions } from '../../../test/mentions.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
-import { HostDisk } from '../src/helper/host-disk.ts'
 import { put, read } from './file-site.ts'
 import { directoryOf, imitateImageDirectory, useMounts } from './marked-site.ts'
 import { ProjectBench } from './project-bench.ts'
@@ -35,9 +34,6 @@ describe('a move', () => {
   }
   const filesOn = (host: string, name: string): unknown[] =>
     Object.entries(read(bench.rootOf(host))).flatMap(([path, content]) => (path.endsWith(`/${name}`) ? content : []))
-  const { announces } = HostDisk.prototype
-  const useOldHelpers = () => Object.assign(HostDisk.prototype, { announces: async () => false })
-  afterEach(() => Object.assign(HostDisk.prototype, { announces }))
 
   it('says what happens to each marked mount', async () => {
     for (const host of ['host1', 'host2']) mountShare(host)
@@ -104,12 +100,6 @@ describe('a move', () => {
       assert.deepEqual(directoryOf(bench, 'web', '/cache'), { entries: ['seed'], mode: '2770' })
       assert.equal(bench.engineOf('host2').find('rollcall-fill-shop-web-1'), undefined)
     })
-
-    it('copies the data if a host is too old', async () => {
-      useOldHelpers()
-      assertMentions(await move(), 'host1 is too old')
-      assert.equal(bench.readFile('web', '/cache/file'), '/cache')
-    })
   })
 
   it('takes a disposable mount point there and back', async () => {
@@ -155,11 +145,6 @@ describe('a move', () => {
       mounts.clear()
       mountShare('host2')
       assertMentions(await move(1), '/mnt/nas/films on host1', 'x-rollcall.data')
-    })
-
-    it('is refused if a host is too old', async () => {
-      useOldHelpers()
-      assertMentions(await move(1), 'host1 is too old', 'host upgrade')
     })
 
     it('neither copies nor renames the data, and asks only the mount table', async () => {

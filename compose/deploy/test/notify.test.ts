@@ -68,8 +68,8 @@ describe('docker rollcall notify', () => {
     assert.deepEqual(settings(), Array(3).fill('slack http://chat.invalid/a'))
   })
 
-  it('names an older agent, which ignores the file', async () => {
+  it('names an agent that ignores the file', async () => {
     bench.engineOf('host2').onChange = () => {}
-    assertMentions(await bench.expect('notify http://chat.invalid/a', 1), 'host2', 'this release')
+    assertMentions(await bench.expect('notify http://chat.invalid/a', 1), 'host2', 'has not confirmed')
   })
 })

@@ -9,6 +9,7 @@ import { enroll } from '../src/cli/access/enrollment.ts'
 import { parseSshUrl } from '../src/cli/access/host-access.ts'
 import { type OpenedCluster, openCluster } from '../src/cli/access/open-cluster.ts'
 import { engineUrl, parseHosts, readSettings, writeSettings } from '../src/cli/access/settings.ts'
+import { requireSupportedHosts } from '../src/engine/supported-release.ts'
 import { ClusterDouble, type MachineDouble, tokens } from './cluster-double.ts'
 
 describe("the plugin's access to a cluster", () => {
@@ -68,6 +69,36 @@ describe("the plugin's access to a cluster", () => {
     double.catalog.pop()
     double.catalog.push({ Node: 'printer', Address: '192.0.2.6', isExternal: true })
     assert.deepEqual(await open(), ['host2', 'forgotten', 'host1', 'new'])
+  })
+
+  describe('with a host before the minimum release', () => {
+    beforeEach(async () => {
+      double.gossip[0]!.Tags = { rollcall: '0.8.0' }
+      double.gossip[1]!.Tags = { rollcall: '0.10.0' }
+      await connect()
+    })
+
+    it('refuses, and names that host and the remedy', async () => {
+      await open()
+      await assert.rejects(requireSupportedHosts(cluster.hosts), {
+        message:
+          'host1 runs Rollcall 0.8.0, but this plugin needs 0.9.0 or later. Run "docker rollcall host upgrade host1".',
+      })
+    })
+
+    it('works while that host is down', async () => {
+      host1.isDown = true
+      await open()
+      await assert.doesNotReject(requireSupportedHosts(cluster.hosts))
+    })
+
+    it('notices the upgrade of that host', async () => {
+      await open()
+      double.gossip[0]!.Tags = { rollcall: '0.9.0' }
+      assert.equal(await cluster.isOutdated(), true)
+      await open()
+      await assert.doesNotReject(requireSupportedHosts(cluster.hosts))
+    })
   })
 
   it('reads the list from a remembered host when the connected host is down', async () => {

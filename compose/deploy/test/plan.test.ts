@@ -15,7 +15,7 @@ describe('plan', () => {
       resources.files.examine = async ({ name }, paths) =>
         paths.map((path) => {
           const isLocal = name === 'host2' && path.startsWith('/home/shop')
-          return { exists: isLocal, hasData: isLocal, isLocal }
+          return { exists: isLocal, hasData: isLocal, isLocal, network: { innerPoints: [] } }
         })
       const state = await observeProject(resources, project, await resources.records.project(project))
       const web = { volumes: [{ type: 'bind', source: '/home/shop/uploads', target: '/uploads' }] }

@@ -197,8 +197,8 @@ export class ProjectBench extends FailoverBench {
       const otherMounts = mountsInUse.map(
         (each) => manifestEntryOf({ project, adoptedDirectory: undefined }, each).path,
       )
-      await files.converse(host, { name: 'clean', Binds: [`${directory}:/project`] }, (channel, version) =>
-        upload(channel, 'project', [], { uid: 0, gid: 0 }, { version, otherMounts }),
+      await files.converse(host, { name: 'clean', Binds: [`${directory}:/project`] }, (channel) =>
+        upload(channel, 'project', [], { uid: 0, gid: 0 }, { otherMounts }),
       )
     }
     return resources

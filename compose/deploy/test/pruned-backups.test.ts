@@ -129,24 +129,11 @@ describe('the backups in a prune', function () {
     await assertDeleted()
   })
 
-  it('are deleted after an older plugin has removed their volume', async () => {
+  it('are deleted if only the record of their volume shows its removal', async () => {
     await backUp()
     await bench.expect('compose down --volumes')
     const { discardedBackups: _, ...record } = JSON.parse((await bench.agent.client.kv.text(recordKey))!)
     await bench.agent.put(recordKey, JSON.stringify(record))
-    await assertDeleted()
-  })
-
-  it('are checked by another host if their host has release 0.8.0', async () => {
-    await backUp()
-    await bench.expect('compose down --volumes')
-    addSnapshot(() => [])
-    for (const host of ['host1', 'host2', 'host3'] as const) bench.setRelease(host, 4)
-    assertMentions(await assertKept(), 'host upgrade')
-    bench.setRelease('host3', 5)
-    assertMentions(await assertKept(), 'another program')
-    assert.ok(!bench.helperCalls.includes('host2 surveyRepository'))
-    fs.rmSync(fs.globSync(`${repository()}/snapshots/ffffffff*`)[0]!)
     await assertDeleted()
   })
 
@@ -169,14 +156,15 @@ describe('the backups in a prune', function () {
     assert.deepEqual(files().namesIn('retention'), [])
   })
 
-  it('of another cluster stay if the plugin of release 0.8.0 asks for their deletion', async () => {
+  it('of another cluster stay even if the plugin asks for their deletion', async () => {
     await backUp()
     await bench.expect('compose down --volumes')
     doubts['a backup of another cluster']!()
     const helper = bench.helperOn('host2')
     const search = { project: 'shop', paths: [], includesRepositories: true }
+    const { ids } = await helper.call('surveyRepository', { kind: 'local' }, set)
     const isDeleted = await helper
-      .call('removeLeftover', search, '/var/lib/rollcall-backups/shop.db')
+      .call('removeLeftover', search, '/var/lib/rollcall-backups/shop.db', ids)
       .finally(() => helper.close())
     assert.equal(isDeleted, false)
   })

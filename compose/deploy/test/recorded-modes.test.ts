@@ -129,15 +129,6 @@ describe('the modes of x-rollcall.data', () => {
     assert.deepEqual(await recorded(), { 'project:drafts': 'disposable' })
   })
 
-  it('name a host that ignores them, but only if that host copies the data', async () => {
-    bench.file.web!.host = 'host1'
-    mark({ cache: 'disposable' })
-    bench.setRelease('host3', 4)
-    assert.doesNotMatch(await bench.expect(up), /ignores/)
-    bench.setRelease('host1', 4)
-    matchSnapshot(linesWith(/ignores/, await bench.expect(up)))
-  })
-
   describe('with a share', () => {
     const withShare = (): ReturnType<typeof resolvedProject> => {
       const project = resolvedProject('shop', bench.directory, { web: { volumes: ['nas:/media', 'cache:/cache'] } })

@@ -63,12 +63,6 @@ describe('old data in a prune', function () {
       assert.deepEqual(await copies(), ['host1 only'])
     })
 
-  it('may be the only copy if a host of release 0.8.0 has set it aside', async () => {
-    bench.setRelease('host1', 4)
-    await deployAndMove()
-    assert.deepEqual(await copies(), ['host1 only'])
-  })
-
   it('may be the only copy if another program has started the old container during the move', async () => {
     await bench.apply({ db: { volumes: ['rows:/rows'] } })
     bench.write('host1', 'row')
@@ -129,7 +123,7 @@ describe('old data in a prune', function () {
   })
 
   it('is described in the list, the totals and the question', () => {
-    const item = { projects: ['shop'], host: 'host1', size: 2e6, isRedundant: false }
+    const item = { projects: ['shop'], host: 'host1', size: 2e6, id: '', isRedundant: false }
     const redundant: Item = {
       ...item,
       kind: 'volume',

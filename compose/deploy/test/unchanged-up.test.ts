@@ -69,15 +69,6 @@ describe('an unchanged up', () => {
     assert.doesNotMatch(output, /every 15m/)
   })
 
-  it('applies the default interval for a mirror after the upgrade of the last host', async () => {
-    bench.settings = { failover: true }
-    bench.setRelease('host3', 4)
-    await bench.apply({ db: { volumes: ['rows:/rows'] } })
-    assertMentions(await expectShortcut(), 'up to date')
-    bench.setRelease('host3', 5)
-    assertMentions(await bench.expect(up), 'every 15m')
-  })
-
   it('repeats the warnings about ignored settings, which plan also has', async () => {
     const file = {
       report: { labels: { 'rollcall.schedule.cron': '0 3 1 * *' } },

@@ -3,7 +3,6 @@ import assert from 'node:assert/strict'
 import fs from 'node:fs'
 import { dataUnit } from 'registry/ownership'
 import { type MirrorMoment, MirrorRecords } from '../src/recovery/mirror/mirror-records.ts'
-import type { HostName } from './backup-bench.ts'
 import { ProjectBench } from './project-bench.ts'
 import type { ProjectFile } from './project-file.ts'
 
@@ -54,18 +53,6 @@ export class UnitBench extends ProjectBench {
   /** The directories of the host's mirror. */
   mirrorCopiesOn(host: string): string[] {
     return fs.globSync(`${this.contextOf(host).files.directory}/mirrors/.rollcall-*`)
-  }
-
-  /** @param label the value of `rollcall.recovery`, which is 4 in release 0.8.0 */
-  setRelease(host: HostName, label: number): void {
-    const network = this.containerOn(host, 'network')!
-    network.ImageID = `sha256:${label}`
-    Object.assign(network.Labels, {
-      'rollcall.recovery': `${label}`,
-      'com.docker.compose.project': 'rollcall',
-      'com.docker.compose.oneoff': 'False',
-      'org.opencontainers.image.title': 'rollcall/network',
-    })
   }
 
   store(content: string): void {

@@ -7,7 +7,7 @@ describe('notices in the reports of backups', () => {
   const slow: BackupNotice = { kind: 'slow', text: 'the pause is long' }
   const vanished: BackupNotice = { kind: 'vanished', text: 'the repository on hôte has vanished' }
 
-  it('keeps the rows of version 0.7.0, and stores a repeated text once', () => {
+  it('writes one row for each report, and stores a repeated text once', () => {
     const report = { ...upload, notices: [slow] }
     assert.deepEqual(backupMeta([report, report]), {
       'backups-1': `${releasedRow},${releasedRow},["slow","the pause is long",[0,1]]`,
@@ -34,13 +34,11 @@ describe('notices in the reports of backups', () => {
     assert.deepEqual(read.at(-1)?.notices, [vanished])
   })
 
-  it('hides a history from version 0.8.0, which takes any row that begins with a text for a current repository', () => {
+  it('reads a history, also inside the further list of 0.9.0', () => {
     const history: BackupReport = { ...upload, kind: 'history', oldestAt: 3, notices: [slow] }
-    const meta = backupMeta([history, upload])
-    assert.deepEqual(meta, {
-      'backups-1': `${releasedRow},[["history","shop","db","","host2","",1,60000,5,2,null,3]],["slow","the pause is long",[1]]`,
-    })
-    assert.deepEqual(readBackupReports(meta), [upload, history])
+    const nested = `${releasedRow},[["history","shop","db","","host2","",1,60000,5,2,null,3]],["slow","the pause is long",[1]]`
+    assert.deepEqual(readBackupReports({ 'backups-1': nested }), [upload, history])
+    assert.deepEqual(readBackupReports(backupMeta([history, upload])), [upload, history])
   })
 
   it('has room for ten projects with three services, a further target, a history and long notices', () => {

@@ -29,9 +29,9 @@ export interface BackupReport {
   since: Millis
   /** Why the last attempt failed; '' after a success. */
   failure: string
-  /** For an upload, the greatest age that the newest backup at the target reaches, as last measured. Version 0.7.0 does not measure it. */
+  /** For an upload, the greatest age that the newest backup at the target reaches, as last measured. */
   lossWindow?: Millis
-  /** For a verification or a history, the time of the oldest backup in the repository. Absent before the first backup, and up to version 0.8.0. */
+  /** For a verification or a history, the time of the oldest backup in the repository. Absent before the first backup. */
   oldestAt?: Millis
   /** Absent if there are none. */
   notices?: BackupNotice[]
@@ -53,7 +53,7 @@ export interface BackupNotice {
   text: string
 }
 
-/** Follows the rows of the reports, and refers to them by position. Version 0.7.0 skips it as an invalid report. */
+/** Follows the rows of the reports, and refers to them by position. */
 type NoticeRow = [kind: BackupNotice['kind'], text: string, positions: number[]]
 type Field = Exclude<keyof BackupReport, 'notices' | 'lossWindow' | 'oldestAt'>
 
@@ -102,11 +102,9 @@ export function backupMeta(reports: readonly BackupReport[]): Meta {
   return textAsMeta(prefix, rows.join())
 }
 
-/** Version 0.8.0 would take a history for a current repository and raise false alerts. It skips a row that is inside a further list. */
 function rowOf(report: BackupReport): unknown[] {
   const values = [...fields, ...optionalFields].map((field) => report[field])
-  const row = values.slice(0, values.findLastIndex((value) => value !== undefined) + 1)
-  return report.kind === 'history' ? [row] : row
+  return values.slice(0, values.findLastIndex((value) => value !== undefined) + 1)
 }
 
 /** Stores each text once, because the reports for all targets repeat it. */
@@ -129,21 +127,24 @@ export function readBackupReports(meta: Meta | null | undefined): BackupReport[]
   try {
     const rows = parseJsonText(`[${textInMeta(prefix, meta)}]`) as unknown[][]
     const allNotices = rows.filter(isNoticeRow)
-    return rows
-      .map((row) => (Array.isArray(row?.[0]) ? row[0] : row))
-      .flatMap((row, position) => {
-        if (!fields.every((field, at) => typeof row?.[at] === fieldTypes[field])) return []
-        const report = Object.fromEntries(fields.map((field, at) => [field, row[at]])) as unknown as BackupReport
-        for (const [at, field] of optionalFields.entries()) {
-          const value = row[fields.length + at]
-          if (typeof value === 'number' && value >= 0 && value < 1e14) report[field] = value
-        }
-        const notices = allNotices.flatMap(([kind, text, positions]) =>
-          positions.includes(position) ? { kind, text } : [],
-        )
-        return notices.length > 0 ? { ...report, notices } : report
-      })
-      .filter(({ at, since, interval }) => [at, since, interval].every((time) => time >= 0 && time < 1e14))
+    return (
+      rows
+        // A host of 0.9.0 puts the row of a history inside a further list.
+        .map((row) => (Array.isArray(row?.[0]) ? row[0] : row))
+        .flatMap((row, position) => {
+          if (!fields.every((field, at) => typeof row?.[at] === fieldTypes[field])) return []
+          const report = Object.fromEntries(fields.map((field, at) => [field, row[at]])) as unknown as BackupReport
+          for (const [at, field] of optionalFields.entries()) {
+            const value = row[fields.length + at]
+            if (typeof value === 'number' && value >= 0 && value < 1e14) report[field] = value
+          }
+          const notices = allNotices.flatMap(([kind, text, positions]) =>
+            positions.includes(position) ? { kind, text } : [],
+          )
+          return notices.length > 0 ? { ...report, notices } : report
+        })
+        .filter(({ at, since, interval }) => [at, since, interval].every((time) => time >= 0 && time < 1e14))
+    )
   } catch {
     return []
   }

@@ -81,7 +81,7 @@ export interface ProjectBackupShape {
     At: string
     /** When the repository was last read and found intact. */
     VerifiedAt: string
-    /** The time of the oldest backup. Missing until the first verification, and for a host of version 0.8.0. */
+    /** The time of the oldest backup. Missing until the first verification. */
     OldestAt?: string
     /** Why the last backup or verification failed; '' if both succeeded. */
     Failure: string

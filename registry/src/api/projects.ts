@@ -65,7 +65,7 @@ export function projectMeta(
     if (leftOut > 0 || text.length + line.length > metaCapacity(used)) leftOut++
     else text += line
   }
-  // Details come last, so that they displace no container. Releases up to 0.5.0 skip these lines.
+  // Details come last, so that they displace no container.
   for (const [at, { id = '-', address, networks }] of containers.slice(0, containers.length - leftOut).entries()) {
     const details = [id, ...networks.map((each) => each.address ?? '-')].join(' ').replace(/(^-| -)+$/, '')
     const line = `;+ ${at} ${details}`

@@ -2,8 +2,7 @@
  * A witness is a server that only votes: `docker rollcall` puts nothing on its host. The gossip tag `witness` has the role, and the leader
  * copies the role into a key, which outlasts gossip's memory of a failed member.
  *
- * That key is among the keys of abandoned hosts, and differs only in its value. Plugins of releases 0.7.0 and 0.8.0 know no witnesses, but
- * leave out every host that has such a key. Their agents would take the witness for abandoned, so all servers must know the role. Pure.
+ * That key is among the keys of abandoned hosts, and differs only in its value. The plugin and the agents of 0.9.0 read the role there. Pure.
  */
 import { abandonedPrefix } from './abandoned-hosts.ts'
 

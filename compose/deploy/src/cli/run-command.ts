@@ -4,6 +4,7 @@ import { printError } from 'registrator/print'
 import { during, lendTerminal } from '../engine/activities.ts'
 import { hostTimeout } from '../engine/host-timeout.ts'
 import { Hosts } from '../engine/hosts.ts'
+import { requireSupportedHosts } from '../engine/supported-release.ts'
 import { connect, disconnect } from './access/connect.ts'
 import { accessTo } from './access/host-access.ts'
 import { endKeptLogins } from './access/kept-logins.ts'
@@ -56,6 +57,9 @@ export const clusterCommands = {
   forget,
 }
 
+/** These commands start no work on the hosts, and help to get rid of an unsupported host. */
+const commandsForAnyRelease: readonly Command[] = ['status', 'hosts', 'ui', 'abandon', 'readmit']
+
 export function runCommand(command: Exclude<Command, 'version'>, args: string[]): Promise<number> {
   const { stderr, stdout, env } = process
   // The reader of a pipe, such as a pager, may use the terminal.
@@ -87,6 +91,7 @@ async function dispatch(command: Exclude<Command, 'version'>, args: string[]): P
     openCluster(env, logins, ['hosts', 'abandon', 'readmit'].includes(command)),
   )
   try {
+    if (!commandsForAnyRelease.includes(command)) await requireSupportedHosts(cluster.hosts)
     if (command === 'compose') return await compose(cluster, args, prepared)
     if (command === 'ui') return await lendTerminal('exclusive', () => ui(cluster, args))
     return await clusterCommands[command](cluster, args)

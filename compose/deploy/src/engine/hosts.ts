@@ -13,6 +13,8 @@ export interface Host {
   /** The address at which the user reaches the host's published ports. */
   address: string
   engine: Engine
+  /** What the host's agent has last announced. Undefined if gossip has forgotten the host. */
+  release?: string | undefined
 }
 
 export interface ContainerOnHost {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { text } from 'node:stream/consumers'
 import { mentioning } from '../../../../test/mentions.ts'
 import { diskInProcess, helperOf } from '../../test/helper-in-process.ts'
-import { dispatch, resultOf, serveCalls, UnknownOperation } from './calls.ts'
+import { dispatch, resultOf, serveCalls } from './calls.ts'
 import type { Channel } from './channel.ts'
 import { HelperClient } from './helper-client.ts'
 
@@ -35,10 +35,6 @@ describe('calls to a host', () => {
     assert.deepEqual([results, starts], [['a b c', 'de', 'no space', 'f'], 1])
   })
 
-  it('work without progress on an older host', async () => {
-    assert.equal(await client.follow(assert.fail, 'join', 'a', 'b'), 'a b')
-  })
-
   it('never receive the rest of an abandoned stream', async () => {
     for await (const _ of client.stream('spell', 'abc')) break
     assert.equal(await client.call('join', 'd'), 'd')
@@ -49,14 +45,13 @@ describe('calls to a host', () => {
     assert.equal(starts, 0)
   })
 
-  it('name an unknown operation, also on a host of release 0.7.0', async () => {
-    const released = await dispatch({ any: () => Reflect.apply(undefined as never, undefined, []) }, ['any'])
-    for (const reply of [released, await dispatch({}, ['fly']), await dispatch({}, ['constructor'])]) {
-      assert.throws(() => resultOf('fly', reply), UnknownOperation)
-      assert.throws(() => resultOf('fly', reply), mentioning('fly', 'host upgrade'))
+  it('name an unknown operation', async () => {
+    for (const name of ['fly', 'constructor']) {
+      const reply = await dispatch({}, [name])
+      assert.throws(() => resultOf(reply), mentioning(name, 'host upgrade'))
     }
   })
 
-  it('end the helper of moves at an error, because released plugins take any reply for a success', () =>
+  it('end the helper of moves at an error, because a transfer takes any reply for a success', () =>
     assert.rejects(diskInProcess('/missing').call('measure', '/data'), mentioning('helper container failed', 'ENOENT')))
 })

@@ -1,6 +1,6 @@
 /**
  * The protocol for work on a host. The caller sends `[operation, ...arguments]`, and receives `{ result }` or `{ error }`, all as JSON. A table
- * of functions gives both sides their types. The two sides may be of different releases, so never change a released operation.
+ * of functions gives both sides their types. The two sides may be one release apart, so add an operation instead of changing an existing operation.
  */
 import { messageOf, PluginError } from '../model/errors.ts'
 import { type Channel, ChannelClosed } from './channel.ts'
@@ -17,37 +17,23 @@ export type CallRequest = readonly [name: PropertyKey, ...args: unknown[]]
 export interface Reply {
   result?: unknown
   error?: string
-  isUnknown?: true
 }
-
-/** The other side is of an older release. */
-export class UnknownOperation extends PluginError {
-  constructor(name: PropertyKey) {
-    const advice = 'Run "docker rollcall host upgrade"'
-    super(501, `the host's release of Rollcall does not have the operation "${String(name)}". ${advice}`)
-  }
-}
-
-/** Release 0.7.0 passes on this error of V8 for an unknown operation. */
-const releasedUnknown = /^Function\.prototype\.apply was called on undefined/
 
 /** Starts the operation at once, and never fails. */
 export const dispatch = (table: object, request: CallRequest): Promise<Reply> =>
-  run(table, request).catch((error) => ({
-    error: messageOf(error),
-    ...(error instanceof UnknownOperation && { isUnknown: true }),
-  }))
+  run(table, request).catch((error) => ({ error: messageOf(error) }))
 
 async function run(table: object, [name, ...args]: CallRequest): Promise<Reply> {
   const operation: unknown = name in Object.prototype ? undefined : Reflect.get(table, name)
-  if (typeof operation !== 'function') throw new UnknownOperation(name)
+  if (typeof operation !== 'function')
+    throw new Error(`the host does not have the operation "${String(name)}". Run "docker rollcall host upgrade"`)
   return { result: await operation.apply(table, args) }
 }
 
-/** @throws UnknownOperation, or a PluginError with the message of the operation's error */
-export function resultOf<T>(name: PropertyKey, { result, error, isUnknown }: Reply): T {
+/** @throws PluginError with the message of the operation's error */
+export function resultOf<T>({ result, error }: Reply): T {
   if (error === undefined) return result as T
-  throw isUnknown || releasedUnknown.test(error) ? new UnknownOperation(name) : new PluginError(500, error)
+  throw new PluginError(500, error)
 }
 
 /** @param frames for an operation that receives frames */
@@ -58,7 +44,7 @@ export async function exchange(channel: Channel, request: CallRequest, frames?: 
 }
 
 /**
- * Greets with the names of the operations, and answers one request after the other until the channel closes. Release 0.8.0 greets with `ready`.
+ * Answers one request after the other until the channel closes. The plugin of 0.9.0 looks for the names of the operations in the greeting.
  * @param endsAtError throws an error instead of sending it
  */
 export async function serveCalls(channel: Channel, table: object, { endsAtError = false } = {}): Promise<void> {

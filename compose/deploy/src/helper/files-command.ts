@@ -4,14 +4,15 @@ import { execFileSync } from 'node:child_process'
 import { printError } from 'registrator/print'
 import { messageOf } from '../model/errors.ts'
 import { serve } from './files/serve.ts'
-import { acceptsOperationsFlag } from './operation-versions.ts'
-import { filesFlag, type TreeName } from './protocol.ts'
+import { filesFlag, operationsFlag, type TreeName } from './protocol.ts'
 import { serveOperations } from './serve-operations.ts'
 import { standardChannel } from './standard-channel.ts'
 
 export async function runFilesCommand(args: readonly string[]): Promise<void> {
-  const servesOperations = acceptsOperationsFlag(args.join(' '))
-  if (!servesOperations && args.join(' ') !== filesFlag) {
+  const flag = args.join(' ')
+  // The plugin of 0.9.0 passes -move=1 for moves.
+  const servesOperations = flag === operationsFlag || flag === '-move=1'
+  if (!servesOperations && flag !== filesFlag) {
     printError('registrator: the command files is internal, and needs the same version of docker-rollcall')
     process.exit(2)
   }

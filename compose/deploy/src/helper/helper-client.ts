@@ -32,14 +32,13 @@ export class HelperClient<Operations extends OperationTable<Operations>> {
   ): Promise<Result<Operations, N>> {
     const endTurn = await this.#takeTurn()
     return resultOf(
-      name,
       await during("Waiting for a host's disk", () =>
         this.converse((channel) => exchange(channel, [name, ...args], frames)),
       ).finally(endTurn),
     )
   }
 
-  /** Like `call`. A helper that has the operation `withProgress` sends texts before its reply. */
+  /** Like `call`, for a helper that has the operation `withProgress`, which sends texts before its reply. */
   async follow<N extends keyof Operations>(
     onProgress: (text: string) => void,
     name: N,
@@ -49,10 +48,9 @@ export class HelperClient<Operations extends OperationTable<Operations>> {
     const reply = await this.converse(async (channel) => {
       let message: Reply | string = await exchange(channel, ['withProgress', [name, ...args]])
       for (; typeof message === 'string'; message = await channel.receive<Reply | string>()) onProgress(message)
-      // `withProgress` never fails, so an error comes from an older helper.
-      return message.error === undefined ? (message.result as Reply) : exchange(channel, [name, ...args])
+      return resultOf<Reply>(message)
     }).finally(endTurn)
-    return resultOf(name, reply)
+    return resultOf(reply)
   }
 
   /** Calls an operation that sends frames. Other requests wait until the reader has finished. */
@@ -64,7 +62,7 @@ export class HelperClient<Operations extends OperationTable<Operations>> {
       await this.converse((channel) => channel.send([name, ...args]), helper)
       for (;;) {
         message = await this.converse((channel) => channel.receive<number | Reply>(), helper)
-        if (typeof message !== 'number') return void resultOf(name, message)
+        if (typeof message !== 'number') return void resultOf(message)
         yield await this.converse((channel) => channel.read(message as number), helper)
       }
     } finally {
@@ -72,12 +70,6 @@ export class HelperClient<Operations extends OperationTable<Operations>> {
       if (typeof message === 'number' && this.#helper === helper) await this.#abort(new Error('the reader has stopped'))
       endTurn()
     }
-  }
-
-  /** False for any operation on a host of release 0.8.0 or earlier. */
-  async announces(name: keyof Operations): Promise<boolean> {
-    const { version: greeting } = await this.open()
-    return Array.isArray(greeting) && greeting.includes(name)
   }
 
   /** Starts the helper ahead of its first request, which reports any failure. */

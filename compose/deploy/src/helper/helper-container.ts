@@ -34,15 +34,13 @@ export interface HelperContainer {
 
 export interface Helper {
   channel: Channel
-  /** The program's greeting. */
-  version?: unknown
   /** Removes the container if `work` fails, and explains a closed channel. */
   converse<T>(work: (channel: Channel) => Promise<T>): Promise<T>
   /** Waits until the container is gone. */
   close(): Promise<void>
 }
 
-export type Conversation<T> = (channel: Channel, version: number) => Promise<T>
+export type Conversation<T> = (channel: Channel) => Promise<T>
 
 const registratorImage = 'rollcall/registrator'
 /** A container that is not running after this many milliseconds was left by a plugin that was killed before it could start it. */
@@ -63,7 +61,6 @@ export async function createHelper(
 ): Promise<string> {
   const request = {
     Image: image,
-    // Older versions reject the flag and exit.
     ...(program ? { Entrypoint: program } : { Cmd: ['files', filesFlag] }),
     User: '0:0',
     Env: ['SERVICE_IGNORE=1'],
@@ -114,7 +111,7 @@ async function awaitPredecessor({ engine }: Host, name: string, endsIt: boolean)
 /** Starts the container, runs the conversation with its program, and waits until the container is gone. */
 export async function runHelper<T>(host: Host, id: string, converse: Conversation<T>): Promise<T> {
   const helper = await startHelper(host, id)
-  const result = await helper.converse((channel) => converse(channel, Number(helper.version)))
+  const result = await helper.converse(converse)
   await helper.close()
   return result
 }
@@ -127,7 +124,6 @@ export async function startHelper(host: Host, id: string): Promise<Helper> {
   const reading = new AbortController()
   const stderr = attach(socket, id, stdout, reading.signal)
   const channel = new Channel(stdout, socket)
-  let version: unknown
   let removal: Promise<unknown> | undefined
   const hangUp = (): void => {
     reading.abort()
@@ -142,7 +138,6 @@ export async function startHelper(host: Host, id: string): Promise<Helper> {
       if (!(error instanceof ChannelClosed)) throw error
       const message = await stderr
       if (message === '') throw new HostUnreachable(name, error)
-      if (version === undefined && message.startsWith('registrator:')) throw tooOld(host)
       throw new PluginError(500, `${name}: the helper container failed: ${message}`)
     }
   }
@@ -152,19 +147,19 @@ export async function startHelper(host: Host, id: string): Promise<Helper> {
     removal = buffer(waiting).catch(() => socket.destroy())
     await channel.line()
     await engine.containers.start(id)
-    version = await channel.receive()
+    await channel.receive()
   })
   const close = async (): Promise<void> => {
     hangUp()
     await removal
     socket.destroy()
   }
-  return { channel, version, converse, close }
+  return { channel, converse, close }
 }
 
-export const tooOld = ({ name }: Host): Refusal =>
+export const missingImage = ({ name }: Host): Refusal =>
   new Refusal(
-    `${name} needs a current image ${registratorImage} for the mounted files of a project; run "docker rollcall host upgrade"`,
+    `${name} needs the image ${registratorImage} for the mounted files of a project; run "docker rollcall host upgrade"`,
   )
 
 /** Writes an empty line to `stdout` once attached, and then the container's output. `signal` tells that nobody reads `stdout` any more. @returns the error output */

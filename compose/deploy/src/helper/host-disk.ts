@@ -6,9 +6,8 @@ import { setTimeout as pause } from 'node:timers/promises'
 import type { Host } from '../engine/hosts.ts'
 import { PluginError } from '../model/errors.ts'
 import { HelperClient } from './helper-client.ts'
-import { createHelper, type Helper, startHelper, tooOld } from './helper-container.ts'
-import type { OperationsVersion } from './operation-versions.ts'
-import { operationsFlag } from './operation-versions.ts'
+import { createHelper, type Helper, missingImage, startHelper } from './helper-container.ts'
+import { operationsFlag } from './protocol.ts'
 import type { Operations, TransferItem } from './serve-operations.ts'
 
 /** How long a host gets to report the failure for which it has closed the connection to the other host. */
@@ -19,25 +18,19 @@ export class HostDisk extends HelperClient<Operations> {
   #linkedHelper: Promise<Helper> | undefined
 
   /** Ends any helper of the same name. Hold the project's lock, or choose a unique name. */
-  static of(host: Host, name: string, NetworkMode: 'none' | 'host' = 'none', version: OperationsVersion = 1): HostDisk {
+  static of(host: Host, name: string, NetworkMode: 'none' | 'host' = 'none'): HostDisk {
     return new HostDisk(async () => {
       const id = await createHelper(host, {
         name,
         replacesPredecessor: true,
         // The image's own entry point limits Node's memory, which slows the transfer.
-        program: [
-          'node',
-          '--disable-sigusr1',
-          '/usr/local/lib/rollcall/registrator.mjs',
-          'files',
-          operationsFlag(version),
-        ],
+        program: ['node', '--disable-sigusr1', '/usr/local/lib/rollcall/registrator.mjs', 'files', operationsFlag],
         NetworkMode,
         Binds: ['/:/host'],
         // For device files, file capabilities, and extended attributes in the namespace `trusted`.
         capabilities: ['MKNOD', 'SETFCAP', 'SYS_ADMIN'],
       }).catch((error) => {
-        throw error.status === 404 ? tooOld(host) : error
+        throw error.status === 404 ? missingImage(host) : error
       })
       return startHelper(host, id)
     })

@@ -4,7 +4,7 @@ import { splitPhase } from 'registry/replacements'
 import type { ContainerOnHost } from '../engine/hosts.ts'
 import { inspect } from '../engine/hosts.ts'
 import type { Channel } from './channel.ts'
-import { createHelper, type HelperContainer, runHelper, tooOld } from './helper-container.ts'
+import { createHelper, type HelperContainer, missingImage, runHelper } from './helper-container.ts'
 import { perlSources } from './perl/sources.ts'
 
 /** The files in `perl/` of which each program consists. */
@@ -33,7 +33,7 @@ export async function runPerl<T>(
     replacesPredecessor: true,
     program: ['perl', '-e', programs[purpose].map((name) => perlSources[name]).join('')],
   }).catch((error) => {
-    throw error.status === 404 ? tooOld(host) : error
+    throw error.status === 404 ? missingImage(host) : error
   })
   return runHelper(host, helper, converse)
 }

@@ -10,30 +10,29 @@ import type { BigIntStats } from 'node:fs'
 import { readFileSync } from 'node:fs'
 import type { NetworkFacts } from '../model/shared-data.ts'
 
-/** A new version only adds fields and requests, so that any plugin works with any host. Version 2 adds checkouts and reports. */
+/** A new version only adds fields and requests. The plugin of 0.9.0 expects at least this number in the greeting. */
 export const protocolVersion = 2
-/** Names the oldest version that the plugin can use. */
+/** Selects this protocol. */
 export const filesFlag = '-protocol=1'
+/** Selects the operations of `serve-operations.ts` instead. */
+export const operationsFlag = '-move=2'
 
 /** Rollcall's directory for the project, or the directories of an adopted project. */
 export type TreeName = 'project' | 'adopted'
 
 export type Request =
-  /** Release 0.8.0 ignores `projectDirectory`, and touches every network mount. */
   | { action: 'examine'; root: 'host' | 'adopted'; paths: readonly string[]; projectDirectory?: string | undefined }
   | { action: 'synchronize'; tree: TreeName; rootGroup: number }
   | { action: 'remove-if-empty'; project: string }
-  /** Since version 2. The response has the absolute paths of the data mounts in the project's adopted directory. */
+  /** The response has the absolute paths of the data mounts in the project's adopted directory. */
   | { action: 'list-adopted'; project: string }
-  /** Since version 2. */
   | { action: 'flush' }
 
 export interface HostPath {
   exists: boolean
   hasData: boolean
   identity?: string | undefined
-  /** Release 0.8.0 lacks this field. */
-  network?: NetworkFacts | undefined
+  network: NetworkFacts
 }
 
 export interface Owner {
@@ -94,7 +93,7 @@ export interface Listing {
   checkout?: Checkout
 }
 
-/** The paths that a synchronization has changed or has left alone. Version 1 reports only `skipped`. */
+/** The paths that a synchronization has changed or has left alone. */
 export interface Report {
   /** The local changes of these paths were not applied. */
   skipped: string[]

@@ -26,7 +26,7 @@ const reportInterval = 4e6
 /** Answers requests until the channel closes. @param root where the host's root directory is mounted */
 export async function serveOperations(channel: Channel, root: string): Promise<void> {
   const peer = new PeerLink()
-  // Released plugins take any reply for a success, and a failed transfer leaves unread frames in the channel.
+  // A transfer takes any reply for a success, and a failed transfer leaves unread frames in the channel.
   await serveCalls(channel, operationsOf(channel, root, peer), { endsAtError: true }).finally(() => peer.close())
 }
 
@@ -73,7 +73,6 @@ function transferOperations(channel: Channel, root: string, peer: PeerLink, imag
 
 const moveOperations = (channel: Channel, root: string) => ({
   places: (paths: readonly string[]) => paths.map((path) => placeOf(root, path)),
-  /** A helper that has this operation also knows `MovedItem.mode`. */
   untouchedPlaces: (paths: readonly string[]) => paths.map((path) => untouchedPlaceOf(root, path)),
   measure: (path: string) => contentAt(root + path),
   reserve: (item: MovedItem, rootGroup: number) => reserve(root, item, rootGroup),

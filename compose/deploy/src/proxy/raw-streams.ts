@@ -32,7 +32,7 @@ export async function hijack(
     const responses = route === '/grpc' ? engine.pipe(watchBuilds(context, host)) : engine
     responses.pipe(client).on('finish', () => client.destroy())
     client.on('close', () => engine.destroy())
-    if (parsesUpgradeBodies) await copyBody(request, engine)
+    await copyBody(request, engine)
     engine.write(head)
     client.pipe(engine)
   } catch (error) {
@@ -41,9 +41,6 @@ export async function hijack(
     client.end(`HTTP/1.1 ${statusOf(error)} Error\r\n${headers}\r\n\r\n${body}`)
   }
 }
-
-/** Earlier versions of Node.js leave the body of an upgrade request in the raw stream. */
-const parsesUpgradeBodies = Number.parseInt(process.versions.node, 10) >= 26
 
 async function copyBody(request: IncomingMessage, engine: Duplex): Promise<void> {
   const isChunked = request.headers['transfer-encoding'] !== undefined
@@ -77,15 +74,12 @@ async function startExec(
   const hangUp = new AbortController()
   client.on('close', () => hangUp.abort())
   if (client.destroyed) return
-  const parsedBody = parsesUpgradeBodies ? await buffer(request) : undefined
+  const body = await buffer(request)
   client.unshift(head)
-  const length = Number(request.headers['content-length'] ?? 0)
-  const body = parsedBody ?? (await readPrefix(client, (bytes) => (bytes.length >= length ? length : undefined)))
-  if (body === undefined) return void client.destroy()
   const { engine, headers, output } = await execs.start(host, request.url ?? '/', hangUp.signal, async (path) => {
     const connection = addAbortSignal(hangUp.signal, await sendHeaders(host, request, path))
     connection.on('error', () => {}).write(body)
-    const received = await readPrefix(connection, endOfHeaders)
+    const received = await readHeaders(connection)
     if (received === undefined) throw new HostUnreachable(host.name, 'the connection was closed')
     const mayBeRefusal = /^\S+ 101 /.test(`${received}`)
     return { engine: connection, headers: received, output: connection, mayBeRefusal }
@@ -110,22 +104,14 @@ async function sendHeaders(host: Host, request: IncomingMessage, path: string): 
   return engine
 }
 
-function endOfHeaders(bytes: Buffer): number | undefined {
-  const at = bytes.indexOf('\r\n\r\n')
-  return at < 0 ? undefined : at + 4
-}
-
-/**
- * Leaves the rest of the stream unread.
- * @param lengthIn returns the length of the prefix, or undefined if the bytes do not contain the whole prefix
- * @returns undefined if the stream ends first
- */
-function readPrefix(stream: Readable, lengthIn: (bytes: Buffer) => number | undefined): Promise<Buffer | undefined> {
+/** Leaves the rest of the stream unread. @returns undefined if the stream ends first */
+function readHeaders(stream: Readable): Promise<Buffer | undefined> {
   const { promise, resolve } = Promise.withResolvers<Buffer | undefined>()
   let bytes = Buffer.alloc(0)
   const read = (): void => {
     bytes = Buffer.concat([bytes, stream.read() ?? Buffer.alloc(0)])
-    const length = lengthIn(bytes)
+    const end = bytes.indexOf('\r\n\r\n')
+    const length = end < 0 ? undefined : end + 4
     if (length === undefined && stream.readable) return
     stream.off('readable', read).off('end', read).off('close', read)
     if (length !== undefined && length < bytes.length) stream.unshift(bytes.subarray(length))

@@ -1,4 +1,4 @@
-/** Asks Compose for variables, by letting Compose interpolate them. `config --environment` is missing from older releases. */
+/** Asks Compose for variables, by letting Compose interpolate them. `config --environment` is missing from some versions of Compose. */
 import { existsSync, readFileSync, statSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { typedTruth } from 'registry/typed-values'

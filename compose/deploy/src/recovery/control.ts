@@ -23,8 +23,6 @@ export interface ControlRequests {
   handOver(): Promise<void>
   handOverUnit(name: string): Promise<void>
   handoverProgress(name: string): Promise<string>
-  /** For the plugin of release 0.7.0. */
-  backUp(name: string): Promise<BackupOutcome>
 }
 
 const startTimeout = 60_000
@@ -62,7 +60,7 @@ export async function askProcess<N extends keyof ControlRequests>(
       socket,
     )
     try {
-      return resultOf(name, await exchange(channel, [name, ...args]))
+      return resultOf(await exchange(channel, [name, ...args]))
     } catch (error) {
       throw error instanceof ChannelClosed
         ? new Error(`the container ${recoveryService} has stopped. ${advice}`)

@@ -50,7 +50,7 @@ export class KeptCopies {
   }
 
   /**
-   * Each link in `staging/NAME` to a directory `.rollcall-backup-NAME-*` records a copy. Every release keeps this layout.
+   * Each link in `staging/NAME` to a directory `.rollcall-backup-NAME-*` records a copy.
    * @param spared a NAME that stays
    */
   async removeAll(spared?: string): Promise<void> {

@@ -6,7 +6,6 @@
 import type { Client } from 'registry/client'
 import { messageOf } from '../model/errors.ts'
 import { SerialQueues } from '../model/serial-queues.ts'
-import type { BackupOutcome } from './backups/backup-runs.ts'
 import type { FailoverContext } from './context.ts'
 import type { ControlRequests } from './control.ts'
 import { Failovers } from './failover/failovers.ts'
@@ -43,7 +42,6 @@ export class RecoveryProcess {
       handOver: () => this.failovers.handOver(),
       handOverUnit: (name) => this.failovers.handOverUnit(name),
       handoverProgress: async (name) => this.failovers.handoverProgress(name) || this.#callWorker('transferProgress'),
-      backUp: async (name) => (await reported(call('backUpNow', [name], false)))[name] as BackupOutcome,
       backUpNow: (names, isForStandby) => reported(call('backUpNow', names, isForStandby)),
       backUpBeforeUpdate: (project) => call('backUpBeforeUpdate', project),
       awaitUploads: (project) => call('awaitUploads', project),

@@ -30,8 +30,8 @@ export type DownloadedItem = DataItem & { subpath?: string }
 interface SwappedData {
   /** The commands that remove the old data. */
   removals: string[]
-  /** For `restoreOwners`. Release 0.8.0 has neither. */
-  emptyDirectories?: EmptyDirectory[]
+  /** For `restoreOwners`. */
+  emptyDirectories: EmptyDirectory[]
 }
 
 export class NoRoomForRestore extends Error {}

@@ -211,7 +211,6 @@ function planOperations(context: RecoveryContext, process: ProcessControl) {
     grantPermit: (unit: Pick<FailoverPlan, 'project' | 'service'>) => failoverFiles.grantPermit(unit),
     handOver: (unit: Pick<FailoverPlan, 'project' | 'service'>) =>
       askProcess(context, 'handOverUnit', unitNameOf(unit)),
-    backUp: (set: DataSet) => askProcess(context, 'backUp', repositoryNameOf(set)),
     backUpNow: (sets: readonly DataSet[], isForStandby: boolean) =>
       askProcess(context, 'backUpNow', sets.map(repositoryNameOf), isForStandby),
     backUpBeforeUpdate: (project: string) => askProcess(context, 'backUpBeforeUpdate', project),

@@ -32,7 +32,7 @@ export function startWorker(args: readonly string[]): WorkerProcess {
     new Promise<Reply>((resolve) => {
       pending.set(++lastId, resolve)
       child.send([lastId, [name, ...args]], () => {})
-    }).then((reply) => resultOf(name, reply))
+    }).then((reply) => resultOf(reply))
   const stop = (): Promise<unknown> => {
     child.kill()
     return ended

@@ -73,9 +73,7 @@ export async function applyNotifySettings(resources: Resources, host: Host, sett
       const result = parseNotifyResult(await readAgentFile(host, notifyResultFile))
       if (result?.version === settings.version) return result.failure
     }
-    throw new Refusal(
-      `the agent on ${name} has not confirmed the settings. Check that the agent runs this release of Rollcall`,
-    )
+    throw new Refusal(`the agent on ${name} has not confirmed the settings. Check that the agent is running`)
   })
 }
 

@@ -23,7 +23,6 @@ export interface Resources extends Cluster {
   files: ProjectFiles
   /** Orders the changes to the addresses of each host. */
   queues: SerialQueues
-  /** Starts a helper that knows revisions. */
   openDisk: OpenDisk
   openRecovery: OpenRecovery
 }
@@ -35,7 +34,7 @@ export function resourcesOf(cluster: Cluster): Resources {
   const images = new Images(cluster)
   const files = new ProjectFiles(cluster)
   const volumes = new Volumes(cluster, inventory, records, files)
-  const openDisk: OpenDisk = (host, name) => HostDisk.of(host, name, 'none', 2)
+  const openDisk: OpenDisk = (host, name) => HostDisk.of(host, name)
   return {
     clock: systemClock,
     ...cluster,

@@ -28,5 +28,5 @@ the label rollcall.publish in a cluster reserves its ports on every host, also w
     Cannot place web: forge-git-1 publishes port 222/tcp on every host.
       - Publish another port.
   - "Cannot publish port 222/tcp of web on every host: forge-git-1 publishes that port on every host. Publish another port, or remove 222/tcp from rollcall.publish."
-the label rollcall.publish in a cluster names the hosts of an older release:
-  - - 'Warning: the ports in rollcall.publish of git are forwarded neither from nor to host3, where the private network is missing or too old. Run "docker rollcall host upgrade", or add the private network.'
+the label rollcall.publish in a cluster names the hosts without the private network:
+  - - 'Warning: the ports in rollcall.publish of git are forwarded neither from nor to host3, where the private network is missing. Run "scripts/join.sh --secure --network" there.'

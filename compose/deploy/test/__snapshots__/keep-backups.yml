@@ -17,5 +17,3 @@ x-rollcall.keep-backups returns to its default with one warning, which plan has 
   - - 'Warning: x-rollcall.keep-backups gets shorter, from 1y to its default of 30d, so the hosts will delete the older backups of project shop. To keep those backups, deploy with "keep-backups: 1y".'
 x-rollcall.keep-backups warns in a project without backups:
   - - 'Warning: x-rollcall.keep-backups has no effect, because project shop has no backups. Add "backup: 1h" to x-rollcall.'
-x-rollcall.keep-backups warns of a receiver that runs an older release:
-  - - 'Warning: host2 runs an older release, which ignores x-rollcall.keep-backups. The backups that host2 receives, or sends to a further target, reach back only two to three weeks. Upgrade the host with "docker rollcall host upgrade", and run "docker rollcall compose up -d".'

@@ -12,7 +12,7 @@ the backups in a prune stay in a repository with a snapshot of another program:
     There is nothing to delete.
 the backups in a prune stay in a repository with a backup of format 1 from an unknown epoch:
   - |-
-    Keeping /var/lib/rollcall-backups/shop.db on host2, because it has backups of release 0.7.0, which may belong to another cluster. To delete it anyway, run "rm -r /var/lib/rollcall-backups/shop.db" as root on host2.
+    Keeping /var/lib/rollcall-backups/shop.db on host2, because it has backups without the ID of a cluster, which may belong to another cluster. To delete it anyway, run "rm -r /var/lib/rollcall-backups/shop.db" as root on host2.
     There is nothing to delete.
 the backups in a prune stay in a repository with another password:
   - |-

@@ -9,8 +9,6 @@ a published database in status appears once, beside the agent's other warnings:
   - |-
     All is well
 
-    To see the sites, the effect of a lost host and the backups, run "docker rollcall host upgrade".
-
     PROJECT   HOSTS   STATE
     shop              running
 

@@ -3,8 +3,6 @@ the modes of x-rollcall.data are explained once when they change for existing da
     - From now on, the volume cache is not disposable. Backups, the mirror and moves include its files again, if they are on the host's disk. The backups that were made in the meantime lack them.
 the modes of x-rollcall.data wait for the services of a mount before they copy less:
   - - 'Warning: the volume cache becomes disposable only when "up" deploys web.'
-the modes of x-rollcall.data name a host that ignores them, but only if that host copies the data:
-  - - 'Warning: host1 runs a release of Rollcall that ignores x-rollcall.data. It copies write-once and disposable data like any other data, and does not know that a network mount is shared. Run "scripts/join.sh --secure --network" of this release there.'
 the modes of x-rollcall.data with a share are shown by plan, which reports a change and a fault:
   - - DATA    MODE                     SERVICES
     - cache   ordinary -> disposable   web

@@ -68,7 +68,8 @@ export const scenarios: Record<string, (bench: FailoverBench) => Promise<void>> 
     for (const point of ['/mnt/nas', volume.Source]) hang(bench.rootOf('host2') + point)
     // Docker may touch a volume that it is asked about.
     bench.engineOf('host2').failing = /^GET \/volumes\/nfs/
-    const { failures, skipped } = await bench.processes.get('host2')!.process.requests.backUp('shop.db')
+    const outcomes = await bench.processes.get('host2')!.process.requests.backUpNow(['shop.db'], false)
+    const { failures, skipped } = outcomes['shop.db']!
     assert.deepEqual(failures, { host1: '' })
     assertMentions(skipped, '/mnt/nas/dumps', 'network mount', 'the volume nfs')
   },

@@ -1,5 +1,5 @@
 /**
- * The log stream that `docker rollcall ui` serves to the web UI's script. The script comes from an agent of any release, so only add fields.
+ * The log stream that `docker rollcall ui` serves to the web UI's script. The script comes from an agent, which may be one release apart, so only add fields.
  *
  * The query has `project`, `tail`, optionally `service`, and `after=ID@TIME` for each container whose lines the page already has.
  * The response has one `LogMessage` per line, as JSON.

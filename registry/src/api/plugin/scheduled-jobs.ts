@@ -34,7 +34,7 @@ export interface JobState {
   requestedRun: string
   /** Newest first. */
   runs: JobRun[]
-  /** By host: what a run would lack there, such as "the volume shop_rows". Hosts of release 0.8.0 keep the field, and report nothing. */
+  /** By host: what a run would lack there, such as "the volume shop_rows". */
   missing?: Record<string, string> | undefined
 }
 

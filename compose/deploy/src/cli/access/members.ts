@@ -13,6 +13,8 @@ export interface Member {
   tunnel?: { publicAddress: string | undefined }
   /** Undefined if gossip has forgotten the member. */
   isWitness?: boolean
+  /** Undefined if gossip has forgotten the member. */
+  release?: string | undefined
 }
 
 const left = 3
@@ -42,7 +44,7 @@ export async function readMembers(registry: Client): Promise<Member[]> {
     const members = new Map(catalog.map((member) => [member.name, member]))
     for (const { Name: name, Addr: address, Status, Tags } of gossip) {
       if (Status === left) members.delete(name)
-      else members.set(name, { name, address, isWitness: Tags?.witness === '1' })
+      else members.set(name, { name, address, isWitness: Tags?.witness === '1', release: Tags?.rollcall })
     }
     // An agent always lists itself, unless the token may not see it.
     if (gossip.length === 0) throw new UnexpectedAnswer(403, 'the token may not read nodes')
@@ -69,15 +71,10 @@ export async function readMembers(registry: Client): Promise<Member[]> {
 /** Whether the address has the form of a host's address in the private network. */
 export const isTunnelAddress = (address: string): boolean => /^10\.21[01]\.\d+\.1$/.test(address)
 
-/** A cluster without the private network may use the same addresses, and an older agent has no table of peers. */
+/** A cluster without the private network may use the same addresses. */
 async function tunnelHosts(registry: Client, members: readonly Member[]): Promise<TunnelHostShape[]> {
   if (!members.some(({ address }) => isTunnelAddress(address))) return []
-  try {
-    return (await registry.network.peers({ stale: true })).value.Hosts
-  } catch (error) {
-    if (error instanceof UnexpectedAnswer && error.status === 404) return []
-    throw error
-  }
+  return (await registry.network.peers({ stale: true })).value.Hosts
 }
 
 /** External nodes have no check `serfHealth`. */

@@ -83,7 +83,7 @@ async function assemble(
 
   /** A member that joined after `connect`. The settings remember its URL when the URL has led to that member. */
   async function newHost(member: Member, saved: Settings): Promise<Host> {
-    const { name } = member
+    const { name, release } = member
     const address = shownAddress(member)
     const [, jump] = member.tunnel ? (await tunnelUrl(member, saved)).split('?') : []
     const example = jump ? `${name}='USER@${member.address}?${jump}'` : `${name}=USER@HOST`
@@ -92,7 +92,7 @@ async function assemble(
         `${messageOf(error instanceof HostUnreachable ? error.cause : error)}. To reach it another way, run "docker rollcall connect ${example}"; if it has no Docker, use ${name}=none`,
       )
     const url = await guessUrl(member, saved, localUrl(environment)).catch(explained)
-    if (typeof url !== 'string') return { name, address, engine: new Engine(name, () => Promise.reject(url)) }
+    if (typeof url !== 'string') return { name, release, address, engine: new Engine(name, () => Promise.reject(url)) }
     const access = logins.to(url)
     let confirmation: Promise<void> | undefined
     const confirm = async () => {
@@ -110,19 +110,19 @@ async function assemble(
       await confirmation
       return access.docker()
     }
-    const host = { name, address, engine: new Engine(name, dial) }
+    const host = { name, release, address, engine: new Engine(name, dial) }
     return host
   }
 
   const all = ordered.map((member): Host | Promise<Host> | [] => {
-    const { name } = member
+    const { name, release } = member
     const address = shownAddress(member)
     const entry = entryOf(member)
     if (entry?.url === 'none') return []
-    if (entry) return { name, address: entry.publicAddress ?? address, engine: logins.engine(name, entry.url) }
+    if (entry) return { name, release, address: entry.publicAddress ?? address, engine: logins.engine(name, entry.url) }
     if (settings) return newHost(member, settings)
     const message = `ROLLCALL_ENGINES does not list it. Add ${name}=ssh://USER@${address}${member.tunnel && !member.tunnel.publicAddress ? '?jump=USER@HOST' : ''}, or ${name}=none if it has no Docker`
-    return { name, address, engine: new Engine(name, () => Promise.reject(new Error(message))) }
+    return { name, release, address, engine: new Engine(name, () => Promise.reject(new Error(message))) }
   })
   const { hosts, witnesses } = splitByRole((await Promise.all(all)).flat(), members)
   await logins.prompt()

@@ -9,6 +9,7 @@ import http from 'node:http'
 import net, { type Server, type Socket } from 'node:net'
 import { dirname } from 'node:path'
 import { print } from 'registrator/print'
+import { requireSupportedHosts } from '../../engine/supported-release.ts'
 import { messageOf, PluginError } from '../../model/errors.ts'
 import { createProxy, type DockerProxy } from '../../proxy/proxy.ts'
 import { contextSocket, sshAgentLink } from './context.ts'
@@ -28,6 +29,10 @@ export async function serve(environment: NodeJS.ProcessEnv): Promise<number> {
   const open = async () => {
     const entry = () => environment.ROLLCALL_ENGINES || readSettings(environment)?.entry
     const cluster = await openCluster(environment, new Logins(mayPrompt))
+    await requireSupportedHosts(cluster.hosts).catch((error) => {
+      cluster.close()
+      throw error
+    })
     const opened = entry()
     return { ...cluster, isOutdated: async () => entry() !== opened || cluster.isOutdated() }
   }

@@ -209,7 +209,9 @@ async function untilKeptOut({ registry, log }: Cluster, name: string): Promise<v
     if (checks.length === 0 || checks.some(({ CheckID }) => CheckID === abandonedCheckId)) return
     index = nextIndex(index, result.index)
   }
-  log(`Warning: the leader is too old to keep ${name} out. Upgrade the servers, and until then, do not start ${name}.`)
+  log(
+    `Warning: the leader has not yet confirmed that it keeps ${name} out. Check the cluster with "docker rollcall status" before you start ${name}.`,
+  )
 }
 
 /** An `up` would start the service with empty data before its standby has taken over. Also records the volumes that have failed over. */

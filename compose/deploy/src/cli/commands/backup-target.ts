@@ -87,14 +87,8 @@ async function removeTarget(resources: Resources, recovery: RecoveryHosts, url: 
 async function setTarget(resources: Resources, recovery: RecoveryHosts, request: TargetRequest): Promise<string> {
   const { log } = resources
   const { url, credentials, options, isReadOnly } = request
-  const current = await recovery.knowingMirrors()
-  const [tester] = [...current, ...(await (isReadOnly ? recovery.current() : recovery.capable()))]
+  const [tester] = await recovery.capable()
   if (tester === undefined) throw new Refusal(unableHost('each host'))
-  const outdated = (await recovery.capable()).flatMap((host) => (current.includes(host) ? [] : host.name)).join(', ')
-  if (outdated && options.isAppendOnly)
-    throw new Refusal(
-      `the release on ${outdated} ignores --append-only, and would try to delete backups. Run "docker rollcall host upgrade" first`,
-    )
   await changeSettings(resources, recovery, async (settings) => {
     const former = takeTarget(settings, url)
     const { environment, ssh } = credentials ?? former ?? refuseWithoutCredentials(url)
@@ -105,7 +99,7 @@ async function setTarget(resources: Resources, recovery: RecoveryHosts, request:
       target.ssh = { ...credentials.ssh, knownHosts }
       log(`The hosts will accept only this key of the server: ${knownHosts.trim()}`)
     }
-    if (!isReadOnly && current.includes(tester))
+    if (!isReadOnly)
       await recovery.call(tester, 'testLocks', target).catch((error) => {
         if (options.isAppendOnly) throw unusableTarget(error)
         log(`Warning: ${messageOf(error)}.`)
@@ -114,8 +108,6 @@ async function setTarget(resources: Resources, recovery: RecoveryHosts, request:
     if (isReadOnly) settings.readOnlyTargets = [...(settings.readOnlyTargets ?? []), target]
     else settings.targets.push(target)
   })
-  if (outdated && options.interval)
-    log(`Warning: the release on ${outdated} ignores --interval. Run "docker rollcall host upgrade".`)
   return isReadOnly
     ? `The backups at ${url} can now be restored. This cluster writes nothing there.`
     : descriptionOf(url, options)
@@ -134,7 +126,7 @@ async function testAccess(
     const { knownHosts, count } = await recovery.call(tester, 'testReadOnlyTarget', target)
     if (count === 0)
       log(
-        `Warning: ${target.url} lists no backups. Check the URL. To find the backups of release 0.7.0, name their service in "backup ls" and "restore".`,
+        `Warning: ${target.url} lists no backups. Check the URL. To find backups that are missing from the target's index, name their service in "backup ls" and "restore".`,
       )
     return knownHosts
   } catch (error) {

@@ -19,7 +19,7 @@ import {
   type UnitChoice,
 } from '../../operations/failover/standby-choices.ts'
 import { type ModeChange, modeChanges } from '../../operations/projects/mode-changes.ts'
-import { modeWarnings, postponedModeWarnings } from '../../operations/projects/mode-warnings.ts'
+import { postponedModeWarnings, sharedDataWarnings } from '../../operations/projects/mode-warnings.ts'
 import { pendingSteps } from '../../operations/projects/pending-work.ts'
 import { ProjectPlanner } from '../../operations/projects/project-planner.ts'
 import type { ProjectState } from '../../operations/projects/project-state.ts'
@@ -138,9 +138,9 @@ export async function previewProject(resources: Resources, local: LocalProject):
   const standbys = await plannedStandbys(resources, recovery, { planner, state }, local, local.services, services)
   const modes = modeChanges(state, local, { services: local.services, phase: 'deployed' })
   const dataWarnings = [
-    ...(await modeWarnings(recovery, local, selected(services), standbys)),
+    ...sharedDataWarnings(local, Object.keys(selected(services))),
     ...postponedModeWarnings(modes),
-    ...(await retentionWarnings(recovery, state.record, local)),
+    ...retentionWarnings(state.record, local),
   ]
   const errors = [
     ...unsupportedKeys({ ...local.project, services: selected(local.project.services) }),

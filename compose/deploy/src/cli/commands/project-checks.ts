@@ -17,7 +17,7 @@ import {
 } from '../../operations/failover/standby-choices.ts'
 import { unableJobHost } from '../../operations/jobs/job-plans.ts'
 import type { LockedProject } from '../../operations/projects/locked-project.ts'
-import { modeWarnings } from '../../operations/projects/mode-warnings.ts'
+import { sharedDataWarnings } from '../../operations/projects/mode-warnings.ts'
 import type { ProjectWithRevisions } from '../../operations/revisions/project-revisions.ts'
 import type { ProxyContext } from '../../proxy/call.ts'
 import { isPerHostVolume } from '../../proxy/resource-routes.ts'
@@ -75,7 +75,7 @@ async function checkedPlacement(
   for (const [service, { host }] of Object.entries(selected))
     if (
       hasSchedule(local.project.services[service]?.labels) &&
-      !(await recovery.knowingJobs()).some(({ name }) => name === host)
+      !(await recovery.capable()).some(({ name }) => name === host)
     )
       obstacles.push(unableJobHost(service, host))
   if (obstacles.length > 0) {
@@ -85,7 +85,7 @@ async function checkedPlacement(
   if (command !== 'up') return { placed, standbys }
   for (const warning of failoverWarnings(state, local, standbys)) deployment.warn(warning)
   for (const warning of newPortWarnings(local, state.containers)) deployment.warn(warning)
-  for (const warning of await modeWarnings(recovery, local, selected, standbys)) deployment.warnEachTime(warning)
+  for (const warning of sharedDataWarnings(local, Object.keys(selected))) deployment.warnEachTime(warning)
   for (const warning of await shareWarnings(deployment.planner, local, standbys, placed)) deployment.warn(warning)
   context.images.composeLabels.outdatedIds = outdatedContainers(state, local).map(({ container }) => container.Id)
   return { placed, standbys }

@@ -54,16 +54,16 @@ async function knownProjects(resources: Resources): Promise<string[]> {
   const { hosts, records, registry, log } = resources
   const recovery = new RecoveryHosts(resources)
   try {
-    const current = await recovery.knowingJobs()
-    for (const host of hosts.all.filter((each) => !current.includes(each))) {
+    const capable = await recovery.capable()
+    for (const host of hosts.all.filter((each) => !capable.includes(each))) {
       if (hosts.failureOf(host)) throw unreachableHost(host.name)
-      log(`Warning: ${host.name} lacks the private network or this release of Rollcall, so its old data is not listed.`)
+      log(`Warning: ${host.name} lacks the private network, so its old data is not listed.`)
     }
     const entries = [...(await new ImageRecords(registry).list()).values()].flatMap(({ projects }) => projects)
     return union(
       [...(await records.projects()).keys()],
       entries.flatMap(({ name, isAdopted }) => (isAdopted ? name : [])),
-      ...(await Promise.all(current.map((host) => recovery.call(host, 'projectsWithLeftovers')))),
+      ...(await Promise.all(capable.map((host) => recovery.call(host, 'projectsWithLeftovers')))),
     ).sort()
   } finally {
     await recovery.close()
@@ -99,7 +99,7 @@ async function findItems(
     const { projects: users, copies } = found[0] as OldImage
     if (found.length >= users.length)
       for (const { host, size } of copies)
-        items.push({ projects: users, kind: 'image', host: host.name, name, size, isRedundant: false })
+        items.push({ projects: users, kind: 'image', host: host.name, name, size, id: '', isRedundant: false })
   }
   return { items, notes, isComplete }
 }

@@ -99,7 +99,7 @@ export async function rollback(cluster: Cluster, args: string[], resources = res
   }
 }
 
-/** The revision that the last `up` has changed, also if only a job has run. Undefined if an older plugin has deployed since. */
+/** The revision that the last `up` has changed, also if only a job has run. Undefined if a later deployment has left no mark. */
 function revisionBeforeUpdate({ record }: ProjectState, { revisions }: RevisionList): number | undefined {
   const { revision = 0 } = record.updateMarks?.at(-1) ?? {}
   const later = revisions.filter(({ number, restores }) => number > revision && restores === undefined)

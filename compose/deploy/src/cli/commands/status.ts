@@ -6,6 +6,7 @@ import { projectOverview, recoveryPromise } from 'registry/overview'
 import { overviewLines, projectCells, projectHeads, readinessText } from 'registry/overview-text'
 import { wrappedProblem } from 'registry/problem-text'
 import type { Cluster } from '../../engine/cluster.ts'
+import { unsupportedHostTexts } from '../../engine/supported-release.ts'
 import { messageOf, PluginError } from '../../model/errors.ts'
 import { resourcesOf } from '../../resources/resources.ts'
 import { tokenAdvice } from '../access/deploy-token.ts'
@@ -41,6 +42,7 @@ export async function status(
   if (cluster.ResultsFilteredByACLs && cluster.Services.length === 0 && projects.length === 0)
     throw new PluginError(403, `the token may not read any service. ${tokenAdvice}`)
   const project = name === undefined ? undefined : projectNamed(projects, name)
+  for (const text of unsupportedHostTexts(opened.hosts.all)) log(`Warning: ${text}`)
   const forLaptop = withLaptopStep({ agent: cluster.Agent, project: name })
   const found = reportOf(cluster, projects, project)
   const report = { ...found, Problems: found.Problems.map(forLaptop) }
@@ -57,9 +59,7 @@ export async function status(
   else {
     const paragraphs = [
       [report.Headline],
-      report.Projects.length > 0 && report.Overview === undefined
-        ? ['To see the sites, the effect of a lost host and the backups, run "docker rollcall host upgrade".']
-        : overviewLines(cluster, { project: name }),
+      overviewLines(cluster, { project: name }),
       (project ? serviceTable(project) : projectTable(report)).split('\n'),
       DataWarnings.map(({ Project, Text }) => `Warning: in ${Project}, ${Text}`),
       ...Warnings.map((warning) => wrappedProblem({ ...warning, Title: `Warning: ${warning.Title}` }, width)),
@@ -108,7 +108,7 @@ function projectTable({ Projects, Overview, Time }: StatusReport): string {
   if (Projects.length === 0) return noProjects
   const lines = Overview?.Projects?.map((each) => projectCells(each, Time))
   if (lines) return table([projectHeads.map((head) => head.toUpperCase()), ...lines])
-  // Agents of former releases have only a summary of each project.
+  // The agent of an unsupported host sends no overview.
   const rows = Projects.map(({ Name, Hosts, Summary }) => [Name, Hosts.map((host) => host.Name).join(', '), Summary])
   return table([['PROJECT', 'HOSTS', 'STATE'], ...rows])
 }

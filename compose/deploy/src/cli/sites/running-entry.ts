@@ -1,4 +1,4 @@
-/** Finds the entry point of a running cluster. Needs no quorum, and only facts that the hosts of release 0.8.0 have, too. */
+/** Finds the entry point of a running cluster. Needs no quorum. */
 import { isIPv4 } from 'node:net'
 import { entryMeta, entryService, floatingMeta, floatingService, proxyContainer } from 'registry/entry-point'
 import type { Cluster } from '../../engine/cluster.ts'

@@ -25,7 +25,7 @@ export class UiSession {
     if (!/^\/[\w/.-]+\/$/.test(root))
       throw new PluginError(
         404,
-        'the agent serves no web UI to the plugin. If the hosts have release 0.6.0 or older, run "docker rollcall host upgrade". Otherwise set ui_config.enabled=true in the configuration of the agents',
+        'the agent serves no web UI to the plugin. Set ui_config.enabled=true in the configuration of the agents',
       )
     const session = new UiSession(send, root)
     if (token === '') return session

@@ -6,7 +6,7 @@ import { type HostPath, identityOf } from '../protocol.ts'
 /** As in Linux. */
 const linksMax = 40
 
-export function examinePath(root: string, path: string): HostPath {
+export function examinePath(root: string, path: string): Omit<HostPath, 'network'> {
   const { existing, rest } = resolveBelow(root, path)
   if (rest.length > 0) return { exists: false, hasData: false }
   const stats = lstatSync(root + existing, { bigint: true })

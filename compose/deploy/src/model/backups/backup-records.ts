@@ -55,7 +55,7 @@ export function isBeforeMark(backup: DataSet & SnapshotFacts, mark: UpdateMark):
   return position.counter === undefined ? backup.at + 1000 <= mark.at : (backup.counter ?? 0) <= position.counter
 }
 
-/** In a `RestoreRecord`, stands for all services. No service has this name, so release 0.7.0 does not continue such a restore. */
+/** In a `RestoreRecord`, stands for all services. No service has this name. */
 export const wholeProject = '*'
 
 /** From the first change to a container until the service may start. Repeating the restore begins again with the download. */

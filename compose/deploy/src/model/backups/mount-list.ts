@@ -6,7 +6,6 @@ import { composeIdentity } from '../labels.ts'
 export interface MountList {
   number: number
   mounts: readonly MountPoint[]
-  /** Release 0.8.0 ignores this field. */
   modes?: HostDataModes | undefined
 }
 

@@ -9,7 +9,7 @@ import { isProjectName, projectsDirectory } from '../host-paths.ts'
 export const recoveryDirectory = `${projectsDirectory}/.recovery`
 export const repositoriesDirectory = '/var/lib/rollcall-backups'
 export const recoveryImage = 'rollcall/network'
-/** The images that have the recovery process have this label. From the value 2, they write format 2 of backups, from 3, they know units, from 4, scheduled jobs and `prune`, and from 5, mirrors. */
+/** The images that have the recovery process have this label. The plugin of 0.9.0 expects the value 5. */
 export const recoveryImageLabel = 'rollcall.recovery'
 export const recoveryProgram = [
   'node',
@@ -35,7 +35,7 @@ export interface BackupSettings {
   version: number
   password: string
   targets: FurtherTarget[]
-  /** Apart from `targets`, because release 0.7.0 writes to all of those. */
+  /** The hosts write nothing there. */
   readOnlyTargets?: FurtherTarget[] | undefined
   /** A random ID. It is independent of the registry, so it outlasts a recovery of the registry. */
   cluster?: string | undefined
@@ -55,9 +55,9 @@ export interface FurtherTarget {
   environment: Record<string, string>
   /** The private key and the server's public keys, for SFTP. */
   ssh?: { identity: string; knownHosts: string }
-  /** The hosts delete only locks there. Release 0.8.0 keeps this field, but ignores it. */
+  /** The hosts delete only locks there. */
   isAppendOnly?: boolean | undefined
-  /** Applies to the services with a shorter interval. Release 0.8.0 keeps this field, but ignores it. */
+  /** Applies to the services with a shorter interval. */
   interval?: Millis | undefined
 }
 
@@ -123,7 +123,7 @@ export interface RecoveryPlan {
   keepFor?: Millis | undefined
   /** All services of the project that have backups, on any host. */
   services?: string[] | undefined
-  /** The services that get no backups only because their host was abandoned. Older hosts ignore this field. */
+  /** The services that get no backups only because their host was abandoned. */
   lostServices?: string[] | undefined
   /** As in `ProjectPlace`. */
   adoptedDirectory?: string | undefined

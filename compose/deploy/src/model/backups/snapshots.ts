@@ -43,7 +43,7 @@ export interface SnapshotFacts extends Partial<MomentFacts> {
   sizes: Record<string, number>
   /** Whether the snapshot describes deployed files. */
   hasManifests?: boolean | undefined
-  /** The names of the directories whose entries were left out as disposable. Release 0.8.0 ignores this tag. */
+  /** The names of the directories whose entries were left out as disposable. */
   disposable?: string[] | undefined
 }
 

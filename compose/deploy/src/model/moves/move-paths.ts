@@ -38,7 +38,7 @@ export function hasDerivedPaths(
   return stagings.includes(staging) && [undefined, ...oldCopies].includes(oldCopy)
 }
 
-/** For the host, because older plugins pass on whatever the record says. */
+/** The host checks the paths again before it deletes or renames anything as root. */
 export function checkedItem(item: MovedItem): MovedItem {
   const [, id = '', number] = /\/\.rollcall-move-([\w.-]+)-(\d+)$/.exec(item.staging) ?? []
   if (hasDerivedPaths(item, id, Number(number))) return item

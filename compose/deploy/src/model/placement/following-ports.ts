@@ -92,10 +92,10 @@ export function nonForwardingHostWarnings({ project, hosts }: PlacementInput): s
   const services = Object.keys(project.services).filter(
     (name) => followingPortsOf(project.services[name]?.labels).length > 0,
   )
-  const unable = hosts.filter(({ isReachable, forwardsPorts }) => isReachable && !forwardsPorts).map(({ name }) => name)
+  const unable = hosts.filter((host) => host.isReachable && !host.hasPrivateNetwork).map(({ name }) => name)
   if (services.length === 0 || unable.length === 0) return []
   return [
-    `the ports in ${publishLabel} of ${listOf(services)} are forwarded neither from nor to ${listOf(unable)}, where the private network is missing or too old. Run "docker rollcall host upgrade", or add the private network.`,
+    `the ports in ${publishLabel} of ${listOf(services)} are forwarded neither from nor to ${listOf(unable)}, where the private network is missing. Run "scripts/join.sh --secure --network" there.`,
   ]
 }
 

@@ -7,10 +7,8 @@ export interface HostFacts {
   isReachable: boolean
   /** Whether the host gets only the containers that have to stay there. */
   isDrained?: boolean
-  /** Whether the host can join a network that spans hosts. */
+  /** Whether the host can join a network that spans hosts, and forwards the ports that follow their service. */
   hasPrivateNetwork: boolean
-  /** Whether the host forwards the ports that follow their service. */
-  forwardsPorts?: boolean
   /** As in image manifests: `amd64`, `arm64`. */
   architecture?: string
   /** The labels of the engine, for `engine.labels.*`. */

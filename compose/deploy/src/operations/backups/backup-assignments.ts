@@ -5,7 +5,6 @@ import { sourcesOverlap } from '../../model/backups/backed-up-containers.ts'
 import { intervalText } from '../../model/backups/backup-policy.ts'
 import { type BackupAssignment, type DataSurvey, nextEpoch } from '../../model/backups/backup-records.ts'
 import { repositoryNameOf } from '../../model/backups/recovery-plan.ts'
-import { dataKeyOf } from '../../model/backups/snapshots.ts'
 import { type HostContainer, isAnonymousVolume } from '../../model/observed-record.ts'
 import { highestEpochOf } from '../../model/project-record.ts'
 import { inStartOrder } from '../../model/start-order.ts'
@@ -133,12 +132,7 @@ async function surveyData(
   const ask = async (): Promise<DataSurvey> => {
     if (mounts.length === 0) return { data: {}, skipped: [] }
     const moved = staysInPlace || isRestored ? {} : withoutUnmountedVolumes(former?.survey?.data ?? {}, mounts)
-    if ((await recovery.current()).includes(host)) return recovery.call(host, 'surveyData', lists, moved)
-    const { items, skipped } = await recovery.call(host, 'locate', lists, [])
-    return {
-      data: Object.fromEntries(items.map((item) => [item.name, { key: dataKeyOf(item), id: '', isNew }])),
-      skipped,
-    }
+    return recovery.call(host, 'surveyData', lists, moved)
   }
   const formerModes = former?.modes ?? []
   const isUnchanged = staysInPlace && hasSameMounts && `${formerModes}` === `${modes}`

@@ -288,7 +288,7 @@ export class ProjectBackups {
   async #unrecordedHolders(): Promise<Host[]> {
     const { recovery, state } = this.#deployment
     const { recoveryHosts = {} } = state.record
-    const others = (await recovery.knowingMirrors()).filter(({ name }) => !(name in recoveryHosts))
+    const others = (await recovery.capable()).filter(({ name }) => !(name in recoveryHosts))
     const searches = others.map(async (host) => {
       const present = await this.#presentOn(host, this.#planOf(host, []).held ?? []).catch((error) => {
         this.#deployment.warn(`cannot look for earlier backups: ${messageOf(error)}`)
@@ -299,10 +299,10 @@ export class ProjectBackups {
     return (await Promise.all(searches)).flat()
   }
 
-  /** The histories that the host has. Release 0.8.0 could not pass them on. */
+  /** The histories that the host has. */
   async #presentOn(host: Host, sets: readonly HeldBackup[]): Promise<HeldBackup[]> {
     const { recovery, state } = this.#deployment
-    if (sets.length === 0 || !(await recovery.knowingMirrors()).includes(host)) return []
+    if (sets.length === 0 || !(await recovery.capable()).includes(host)) return []
     const names = (await recovery.call(host, 'repositories', state.name)).map(repositoryNameOf)
     return sets.filter((set) => names.includes(repositoryNameOf(set)))
   }

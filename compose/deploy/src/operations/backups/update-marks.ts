@@ -54,13 +54,13 @@ export class UpdateMarks {
     const { state, recovery } = this.#deployment
     if (state.record.backups === undefined) return
     const makesBackup = model === undefined || (await this.#changesImage(model))
-    const current = await recovery.current()
+    const capable = await recovery.capable()
     const positions: UpdateMark['positions'] = {}
     if (makesBackup) this.#resources.log(`Backing up project ${state.name} before the update`)
     const markHost = async (name: string): Promise<number | undefined> => {
-      const host = current.find((each) => each.name === name)
+      const host = capable.find((each) => each.name === name)
       try {
-        if (host === undefined) throw new Error(`${name} is unreachable, or needs "docker rollcall host upgrade"`)
+        if (host === undefined) throw new Error(`${name} is unreachable, or lacks the private network`)
         if (!hasRecoveryProcess(state, host)) throw new Error(`the recovery process of ${name} is not running`)
         if (makesBackup) this.copyingHosts.push(host)
         for (const failure of makesBackup ? await recovery.call(host, 'backUpBeforeUpdate', state.name) : [])

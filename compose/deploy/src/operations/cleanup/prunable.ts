@@ -35,7 +35,7 @@ export async function prunableOf(resources: Resources, deployment: LockedProject
   )
   const repositories = isDeployed ? [] : await judgeRepositories(resources, deployment, volumes, hasData)
   const isRemoved = !isDeployed && !hasData && repositories.every(({ verdict }) => verdict === 'unneeded')
-  const searches = (await recovery.knowingJobs()).map((host): [Host, LeftoverSearch] => [
+  const searches = (await recovery.capable()).map((host): [Host, LeftoverSearch] => [
     host,
     {
       project,

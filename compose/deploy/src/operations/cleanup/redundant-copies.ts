@@ -1,6 +1,6 @@
 /**
  * Knows which old data has no writes of its own. A move or a handover records which directory has succeeded which. The old data is
- * redundant for as long as the hosts show that very successor in its place, so no other command, and no older release, needs to update the
+ * redundant for as long as the hosts show that very successor in its place, so no other command needs to update the
  * record: a restore, a takeover and `down --volumes` all replace or remove the successor.
  */
 import type { Millis } from 'registry/model'
@@ -55,11 +55,11 @@ export async function noteCompleteCopy(deployment: LockedProject, source: DataPl
 export async function isRedundant(
   { state, recovery }: LockedProject,
   host: Host,
-  { name, id = '' }: Pick<Leftover, 'name' | 'id'>,
+  { name, id }: Pick<Leftover, 'name' | 'id'>,
 ): Promise<boolean> {
   const { successor, until = 0 } =
     state.record.copiedData?.find((each) => isSamePlace(each, { host: host.name, id })) ?? {}
-  const successorHost = (await recovery.knowingMirrors()).find((each) => each.name === successor?.host)
+  const successorHost = (await recovery.capable()).find((each) => each.name === successor?.host)
   if (successor === undefined || successorHost === undefined || (timeOfOldCopy(name) ?? Infinity) > until) return false
   const [present] = await recovery.call(successorHost, 'identifyPlaces', [successor.path])
   return present === successor.id
@@ -74,7 +74,7 @@ async function placesOn(
   host: Host,
   services: readonly string[],
 ): Promise<DataPlaces['places']> {
-  if (!(await recovery.knowingMirrors()).includes(host)) return new Map()
+  if (!(await recovery.capable()).includes(host)) return new Map()
   const modes = dataModesOn(state.name, state.record, host.name)
   const containers = await host.engine.containers.list({ label: [`${projectLabel}=${state.name}`] })
   const own = containers.filter(({ Labels }) => services.includes(composeIdentity(Labels)?.service ?? ''))

@@ -1,16 +1,10 @@
-/** Which repositories of a project without containers `prune` may delete. The plugin decides, because older hosts check nothing. */
+/** Which repositories of a project without containers `prune` may delete. */
 import { posix } from 'node:path'
 import type { Host } from '../../engine/hosts.ts'
 import { type DataSet, repositoriesDirectory, repositoryNameOf } from '../../model/backups/recovery-plan.ts'
-import {
-  type KeepReason,
-  keepReasonOf,
-  type RemovalFacts,
-  type RepositoryContents,
-} from '../../model/backups/removed-backups.ts'
-import { HostUnreachable, messageOf, Refusal } from '../../model/errors.ts'
+import { type KeepReason, keepReasonOf, type RemovalFacts } from '../../model/backups/removed-backups.ts'
+import { HostUnreachable, messageOf } from '../../model/errors.ts'
 import { readSettings, settingsVersion } from '../../resources/backups/backup-settings.ts'
-import type { RecoveryHosts } from '../../resources/backups/recovery-hosts.ts'
 import type { Resources } from '../../resources/resources.ts'
 import type { LockedProject } from '../projects/locked-project.ts'
 
@@ -28,7 +22,7 @@ export async function judgeRepositories(
   hasData: boolean,
 ): Promise<JudgedRepository[]> {
   const found: { host: Host; set: DataSet }[] = []
-  for (const host of await recovery.knowingJobs())
+  for (const host of await recovery.capable())
     for (const set of await recovery.call(host, 'repositories', state.name)) found.push({ host, set })
   if (found.length === 0) return []
   const settings = await readSettings(recovery, await settingsVersion(resources, 'consistent'))
@@ -38,7 +32,7 @@ export async function judgeRepositories(
     const path = posix.join(repositoriesDirectory, repositoryNameOf(set))
     const manually = `To delete it anyway, run "rm -r ${path}" as root on ${host.name}.`
     try {
-      const contents = await contentsOf(recovery, host, set)
+      const contents = await recovery.call(host, 'surveyRepository', { kind: 'local' }, set)
       const reason = keepReasonOf(set.service, contents, facts) ?? (hasData ? 'not-removed' : undefined)
       judged.push(
         reason
@@ -54,20 +48,11 @@ export async function judgeRepositories(
   return judged
 }
 
-/** A host of release 0.8.0 would hide the snapshots of other programs, so a newer host reads its repository. */
-async function contentsOf(recovery: RecoveryHosts, host: Host, set: DataSet): Promise<RepositoryContents> {
-  const readers = await recovery.knowingMirrors()
-  if (readers.includes(host)) return recovery.call(host, 'surveyRepository', { kind: 'local' }, set)
-  if (readers[0] === undefined)
-    throw new Refusal('no host has this release of Rollcall. Run "docker rollcall host upgrade"')
-  return recovery.call(readers[0], 'surveyRepository', await recovery.call(host, 'share', set), set)
-}
-
 function reasonText(reason: KeepReason, { project }: DataSet, manually: string): string {
   const texts: Record<KeepReason, string> = {
     'other-cluster': `it has backups of another cluster. ${manually}`,
     'other-program': `it has snapshots of another program. ${manually}`,
-    'unknown-cluster': `it has backups of release 0.7.0, which may belong to another cluster. ${manually}`,
+    'unknown-cluster': `it has backups without the ID of a cluster, which may belong to another cluster. ${manually}`,
     unrecorded: `it has backups that the record of project ${project} does not know, and that may await a restore. ${manually}`,
     'not-removed': `the data of project ${project} has not been removed. To give the data up, run "docker rollcall compose down --volumes" or "docker rollcall forget ${project}". To delete single backups, use "docker rollcall backup rm".`,
   }

@@ -32,7 +32,7 @@ export interface JobSource {
 const jobHostsMax = 3
 
 export const unableJobHost = (service: string, host: string): string =>
-  `${service} has a schedule, but ${host} lacks the private network or this release of Rollcall. Run scripts/join.sh --network there.`
+  `${service} has a schedule, but ${host} lacks the private network. Run scripts/join.sh --network there.`
 
 /** The usual host comes first. Includes unreachable hosts. */
 export async function jobHostsOf(
@@ -51,7 +51,7 @@ export async function jobHostsOf(
     },
     unit: describeJob(service),
     voters: votersMin,
-    capable: [...(await recovery.knowingJobs()).map(({ name }) => name), ...state.unobservedHosts],
+    capable: [...(await recovery.capable()).map(({ name }) => name), ...state.unobservedHosts],
   })
   const isDown = (name: string): number => Number(state.unobservedHosts.includes(name))
   return [host.name, ...hosts.toSorted().sort((a, b) => isDown(a) - isDown(b))].slice(0, jobHostsMax)

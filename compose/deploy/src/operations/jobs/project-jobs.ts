@@ -117,7 +117,7 @@ export class ProjectJobs {
     await this.#release(service, updated)
   }
 
-  /** A host of release 0.8.0 has no placeholders, so each deployment gives that host the images and networks again. */
+  /** Without its placeholder, a host may have lost the images and networks. */
   #isPrepared(host: Host, service: string): boolean {
     const { state } = this.#deployment
     const name = `/${jobPlaceholderOf({ project: state.name, service })}`
@@ -188,7 +188,7 @@ export class ProjectJobs {
     const prepared: Host[] = []
     for (const host of hosts)
       try {
-        if (!(await recovery.knowingJobs()).includes(host)) throw new Refusal(unableJobHost(service, host.name))
+        if (!(await recovery.capable()).includes(host)) throw new Refusal(unableJobHost(service, host.name))
         const request = await prepareJobHost(this.#resources, deployment, source, host)
         await recovery.call(host, 'applyJob', { ...plan, ...secrets, request })
         prepared.push(host)
@@ -237,7 +237,7 @@ export class ProjectJobs {
       unobservedHosts,
       job?.runs.flatMap(({ host, result }) => (result === 'running' ? host : [])),
     )
-    for (const host of await recovery.knowingJobs())
+    for (const host of await recovery.capable())
       if (assignment.hosts.includes(host.name) && !kept.includes(host.name))
         await recovery.call(host, 'removeJob', { project, service })
     assignment.hosts = assignment.hosts.filter((name) => kept.includes(name))

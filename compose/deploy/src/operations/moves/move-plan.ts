@@ -6,7 +6,6 @@ import type { HostDisk } from '../../helper/host-disk.ts'
 import type { Content, Place } from '../../helper/moves/survey.ts'
 import { modeOfMount } from '../../model/data-modes.ts'
 import { deviceOf, hostLogs, isSystemPath, sizeText } from '../../model/data-places.ts'
-import { Refusal } from '../../model/errors.ts'
 import { pathOnHost } from '../../model/host-paths.ts'
 import { union } from '../../model/lists.ts'
 import { changeId } from '../../model/moves/move-paths.ts'
@@ -61,7 +60,6 @@ export async function planMove(
     Promise.all([source, target].map(containerRootOf)),
   ])
   const found = await mountsOf(state, request, targetRoot)
-  const modeNotes = await dropUnknownModes(found, [source, target], diskOf)
   const [from, to] = await Promise.all([
     placesOf(diskOf(source), found, 'source'),
     placesOf(diskOf(target), found, 'destination'),
@@ -108,7 +106,6 @@ export async function planMove(
     ...copies.map(({ item, content }) => describeCopy(request, item, content)),
     ...displaced.map(({ title }) => `Keep the present content of ${title} on ${target.name} under another name.`),
     ...notes,
-    ...modeNotes,
     `Start ${listOf(containers.flatMap(({ name, wasRunning }) => (wasRunning ? name : []))) || 'no container'} on ${target.name}.`,
   ]
   const record: MoveRecord = {
@@ -134,26 +131,6 @@ function describeCopy({ source, target }: MoveRequest, item: MovedItem, { bytes 
   const timing =
     mode === 'write-once' ? ' It is write-once, so it is copied before the stop, and only its changes afterwards.' : ''
   return `Copy ${title} (${sizeText(bytes)})${places}.${timing} ${oldPlace}`
-}
-
-/** Makes the mounts ordinary data if a host is of release 0.8.0 or earlier. @returns what the user must know @throws Refusal for shared data */
-async function dropUnknownModes(
-  mounts: readonly UnsurveyedMount[],
-  hosts: readonly Host[],
-  diskOf: (host: Host) => HostDisk,
-): Promise<string[]> {
-  const marked = mounts.filter(({ mode }) => mode !== undefined)
-  for (const host of marked.length > 0 ? hosts : []) {
-    if (await diskOf(host).announces('untouchedPlaces')) continue
-    const shared = marked.find(({ mode }) => mode === 'shared')
-    if (shared)
-      throw new Refusal(
-        `${host.name} is too old to move a service with ${shared.title}, which is shared. Run "docker rollcall host upgrade".`,
-      )
-    for (const mount of marked) delete mount.mode
-    return [`${host.name} is too old for x-rollcall.data, so all data is copied after the stop.`]
-  }
-  return []
 }
 
 /** In the order of the mounts. The server of a share may hang. */

@@ -134,7 +134,7 @@ class DataSearch {
       const isLocal = sameDirectory?.isLocal === true
       if (usual?.hasData || (samePath?.hasData && !isLocal)) location.hosts.push(host.name)
       if (!usual?.hasData && (samePath?.hasData || isLocal)) location.inPlaceOn.push(host.name)
-      if (usual?.hasData && usual.network?.share) networkHosts.push(host.name)
+      if (usual?.hasData && usual.network.share) networkHosts.push(host.name)
       if (samePath?.hasData && isLocal) localHost ??= host.name
     })
     await Promise.all(searches)

@@ -112,7 +112,7 @@ export class Deployment extends LockedProject {
       const backups = await during('Updating the backup schedules', () => this.backups.conclude(standbys))
       await during('Updating the standbys', () => this.failover.conclude(backups))
       await during('Updating the scheduled jobs', () => this.jobs.conclude())
-      await this.retention.conclude()
+      this.retention.conclude()
       awaitsHosts = standbys.awaitsHosts
       isSetUp = true
       const observed = (await this.#resources.hosts.reachable()).filter(

@@ -214,7 +214,7 @@ export class ProjectPlanner {
     if (!spreadsByRoom(model)) return undefined
     const [load, able] = await Promise.all([
       readClusterLoad(this.#resources),
-      new RecoveryHosts(this.#resources).knowingUnits(),
+      new RecoveryHosts(this.#resources).capable(),
     ])
     return ownerOrder(load).filter((name) => able.some((host) => host.name === name))
   }
@@ -311,7 +311,6 @@ export class ProjectPlanner {
         isReachable: engine !== undefined,
         isDrained: drained.has(host.name),
         hasPrivateNetwork: survey.privateNetworkHosts.includes(host.name),
-        forwardsPorts: survey.forwardingHosts.includes(host.name),
         ...(engine && { architecture: architectureOf(engine.Architecture) }),
         engineLabels: Object.fromEntries((engine?.Labels ?? []).map((label) => label.split(/=(.*)/s))),
         nodeLabels: nodes.find(({ Node }) => Node === host.name)?.Meta ?? {},

@@ -8,7 +8,6 @@ import { keepForText } from '../../model/backups/keep-backups.ts'
 import { defaultKeepFor } from '../../model/backups/retention.ts'
 import { settingsKey, settingsOf } from '../../model/failover/project-settings.ts'
 import { highestEpochOf, type ProjectRecord } from '../../model/project-record.ts'
-import type { RecoveryHosts } from '../../resources/backups/recovery-hosts.ts'
 import type { LockedProject } from './locked-project.ts'
 import type { DeploymentProgress } from './mode-changes.ts'
 import type { ProjectModel } from './project-planner.ts'
@@ -39,8 +38,8 @@ export class RecordedRetention {
   }
 
   /** Call when the hosts have got their plans. */
-  async conclude(): Promise<void> {
-    const { state, recovery } = this.#project
+  conclude(): void {
+    const { state } = this.#project
     const { record } = state
     // The value would keep the record of a removed project alive.
     if (record.containers.length === 0 && highestEpochOf(record) === 0) delete record.keepBackups
@@ -48,7 +47,6 @@ export class RecordedRetention {
     const involved = Object.keys(record.recoveryHosts ?? {})
     const unused = unusedWarning(record, this.#model)
     if (unused) this.#project.warnEachTime(unused)
-    for (const warning of await releaseWarnings(recovery, this.#model, involved)) this.#project.warn(warning)
     if ((record.keepBackups ?? defaultKeepFor) === this.#formerValue) return
     for (const host of involved.filter((name) => state.unobservedHosts.includes(name)))
       this.#project.warn(
@@ -58,18 +56,12 @@ export class RecordedRetention {
 }
 
 /** What `up` would say about the setting. */
-export async function retentionWarnings(
-  recovery: RecoveryHosts,
-  record: ProjectRecord,
-  model: ProjectModel,
-): Promise<string[]> {
+export function retentionWarnings(record: ProjectRecord, model: ProjectModel): string[] {
   if (settingsOf(model.project).faults.length > 0) return []
   const unused = unusedWarning(record, model)
   if (unused) return [unused]
-  // Before the first backups, any host can become the receiver.
-  const involved = record.recoveryHosts && Object.keys(record.recoveryHosts)
   const shortening = shorteningWarning(record, model)
-  return [...(shortening ? [shortening] : []), ...(await releaseWarnings(recovery, model, involved))]
+  return shortening ? [shortening] : []
 }
 
 /** The model lacks the services of inactive profiles. */
@@ -89,20 +81,4 @@ function shorteningWarning(record: ProjectRecord, model: ProjectModel): string |
 function unusedWarning(record: ProjectRecord, model: ProjectModel): string | undefined {
   if (settingsOf(model.project).keepFor === undefined || hasBackups(record, model)) return undefined
   return `${key} has no effect, because project ${model.project.name} has no backups. Add "backup: 1h" to ${settingsKey}.`
-}
-
-/** @param involved the hosts that send or receive the project's backups; undefined for all hosts */
-async function releaseWarnings(
-  recovery: RecoveryHosts,
-  { project }: ProjectModel,
-  involved: readonly string[] | undefined,
-): Promise<string[]> {
-  if (settingsOf(project).keepFor === undefined) return []
-  const knowing = await recovery.knowingMirrors()
-  return (await recovery.capable())
-    .filter((host) => !knowing.includes(host) && (involved?.includes(host.name) ?? true))
-    .map(
-      ({ name }) =>
-        `${name} runs an older release, which ignores ${key}. The backups that ${name} receives, or sends to a further target, reach back only two to three weeks. Upgrade the host with "docker rollcall host upgrade", and run "docker rollcall compose up -d".`,
-    )
 }

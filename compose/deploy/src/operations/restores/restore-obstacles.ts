@@ -1,6 +1,5 @@
 /** The reasons for which a restore is refused before any change. The commands in each refusal lead out of that refusal. */
 import { posix } from 'node:path'
-import { isWithin } from '../../helper/protocol.ts'
 import { timeText } from '../../model/backups/backup-order.ts'
 import { sharedWithHost } from '../../model/data-places.ts'
 import { PluginError, Refusal } from '../../model/errors.ts'
@@ -127,20 +126,12 @@ export async function requireFeasible(
 ): Promise<void> {
   const { state, recovery } = deployment
   const { restored, replaced, recreations } = plan
-  const [capable, current] = await Promise.all([recovery.capable(), recovery.current()])
+  const capable = await recovery.capable()
   for (const [name, containers] of Map.groupBy(replaced, ({ host }) => host)) {
     if (state.unobservedHosts.includes(name)) await requireSilent(resources, [name], listOf(containers.map(serviceOf)))
     else if (!capable.some((host) => host.name === name)) throw new Refusal(unableHost(name))
   }
-  for (const each of restored) {
-    const { host, item, title, choice, isIncluded, services } = each
-    const isNested = restored.some(
-      (outer) => outer !== each && outer.host === host && isWithin(item.place.path, outer.item.place.path),
-    )
-    if (!isIncluded && (isNested || choice.subpath !== '') && !current.includes(host))
-      throw new Refusal(
-        `${host.name} is too old to restore ${title}, which lies inside another mount. Run "docker rollcall host upgrade".`,
-      )
+  for (const { host, item, title, services } of restored) {
     const isOnNewHost = recreations.some(
       (moved) => moved.from !== host.name && services.some((name) => moved.services.has(name)),
     )
@@ -151,7 +142,7 @@ export async function requireFeasible(
   }
   for (const recreation of recreations) {
     await requireHostPaths(resources, deployment, recreation.host, specificationsOf(recreation))
-    await requireFiles(deployment, plan, recreation, current.includes(recreation.host))
+    await requireFiles(deployment, plan, recreation)
   }
 }
 
@@ -160,7 +151,6 @@ async function requireFiles(
   deployment: ProjectWithFiles,
   { lacked }: RestorePlan,
   recreation: Recreation,
-  readsBackups: boolean,
 ): Promise<void> {
   const { name: project, record } = deployment.state
   const { host, services } = recreation
@@ -178,9 +168,7 @@ async function requireFiles(
       throw new NeedsDeployment(`no backup has the project's files in ${source}`)
   }
   for (const version of services.values()) {
-    const mounts = version.revision.mounts.filter(
-      ({ path }) => !(readsBackups && version.backedUp?.content.files[path]),
-    )
+    const mounts = version.revision.mounts.filter(({ path }) => !version.backedUp?.content.files[path])
     await deployment.files
       .requireRestorable(host, { ...version, revision: { ...version.revision, mounts } })
       .catch((error) => {
@@ -227,10 +215,8 @@ export async function usersToStop(
       )
     ids.push(...users.map(({ Id }) => Id))
   }
-  const isAffected = ({ host, summary, details }: Original): boolean =>
+  const isAffected = ({ summary, details }: Original): boolean =>
     ids.includes(summary.Id) ||
-    // A host of release 0.7.0 overlooks a volume that the image declares.
-    restored.some((each) => each.host === host && summary.Mounts?.some(({ Name }) => Name === each.key)) ||
     // A container loses its network when the owner of that network restarts.
     ids.some((id) => details.HostConfig.NetworkMode === `container:${id}`) ||
     summary.Id in (state.record.restore?.stopped ?? {})

@@ -93,7 +93,7 @@ export async function findBackups(
   const { name: project, record, unobservedHosts } = deployment.state
   const { recovery } = deployment
   const assignments = Object.values(record.backups ?? {})
-  for (const host of await recovery.current())
+  for (const host of await recovery.capable())
     if (assignments.some((each) => each.host === host.name) && hasRecoveryProcess(deployment.state, host))
       await recovery
         .call(host, 'awaitUploads', project)

@@ -162,8 +162,7 @@ async function download(resources: Resources, deployment: Deployment, plan: Rest
       return recovery.call(host, 'download', source, backup, snapshot, items)
     })
   }
-  const current = await recovery.current()
-  for (const { host, services } of plan.recreations.filter((each) => current.includes(each.host)))
+  for (const { host, services } of plan.recreations)
     for (const version of services.values()) {
       const { revision, backedUp } = version
       const mounts = revision.mounts.filter(({ path, files }) => files === undefined && backedUp?.content.files[path])
@@ -243,7 +242,7 @@ async function commit(
   record.restore = restore
   for (const { Id, host: name } of replaced) {
     record.replacedContainers = { ...record.replacedContainers, [Id]: name }
-    // Release 0.6.0 knows only this field.
+    // The proxy hides the outdated containers from Compose.
     record.outdatedContainers = { ...record.outdatedContainers, [Id]: name }
   }
   record.containers = record.containers.filter(({ Id }) => !replaced.some((each) => each.Id === Id))
@@ -324,7 +323,7 @@ async function swapData(
         return { refusal: `${host.name}: ${result.refusal}`, emptyDirectories }
       throw new Refusal(`${host.name}: ${result.refusal}`)
     }
-    if (result.emptyDirectories?.length) emptyDirectories.set(host, result.emptyDirectories)
+    if (result.emptyDirectories.length > 0) emptyDirectories.set(host, result.emptyDirectories)
     if (result.removals.length > 0)
       log([`When you no longer need the previous data, run as root on ${host.name}:`, ...result.removals].join('\n  '))
     const included = items
@@ -336,7 +335,7 @@ async function swapData(
     const empty = lacked.flatMap((each) =>
       each.host === host && !each.item.volume && each.item.place.type === 'missing' ? { item: each.item } : [],
     )
-    if (included.length + empty.length > 0 && (await recovery.current()).includes(host))
+    if (included.length + empty.length > 0)
       await recovery.call(host, 'provideMounts', deployment.state.name, [...included, ...empty])
   }
   return { emptyDirectories }

@@ -5,7 +5,6 @@ import { type DataChoice, isOtherData, type WantedData } from '../../model/backu
 import { type Backup, momentOf, rankBackups } from '../../model/backups/backup-order.ts'
 import { type MountList, mountListOf } from '../../model/backups/mount-list.ts'
 import { dataKeyOf, directoryNameOf } from '../../model/backups/snapshots.ts'
-import { modeOfMount } from '../../model/data-modes.ts'
 import type { InspectedVolume } from '../../model/docker-shapes.ts'
 import { pathOnHost } from '../../model/host-paths.ts'
 import { union } from '../../model/lists.ts'
@@ -51,13 +50,8 @@ export async function locateData(
   for (const { service, host, dataHost, mounts: lists, keepsPresentData } of targets) {
     const modes = dataModesOn(state.name, state.record, host.name)
     const locate = async (some: readonly MountList[]): Promise<DataItem[]> => {
-      // A host of release 0.8.0 ignores the modes.
-      const unshared = some.map(({ number, mounts }) => ({
-        number,
-        mounts: mounts.filter((mount) => modeOfMount(modes, mount) !== 'shared'),
-        modes,
-      }))
-      return (await recovery.call(host, 'locate', unshared, plannedVolumes(host))).items
+      const withModes = some.map((list) => ({ ...list, modes }))
+      return (await recovery.call(host, 'locate', withModes, plannedVolumes(host))).items
     }
     const items = await locate(lists)
     for (const mount of lists.flatMap(({ mounts }) => mounts))

@@ -117,7 +117,7 @@ export class ServiceVersions {
 
   async #download(backup: Backup): Promise<Versions> {
     const { state, recovery } = this.#deployment
-    const hosts = await recovery.current()
+    const hosts = await recovery.capable()
     const host = hosts.find(({ name }) => backup.copies.some(({ place }) => place === name)) ?? hosts[0]
     if (backup.counter === undefined || host === undefined) return new Map()
     const text = await withAnyCopy(this.#resources, recovery, host, backup, (source, { snapshot }) =>

@@ -37,7 +37,6 @@ export class BackupCounter {
   }
 
   #save(counter: number): void {
-    // Release 0.8.0 requires the names of the repositories that it need not list.
-    this.#files.write(this.#path, { counter, repositories: [] })
+    this.#files.write(this.#path, { counter })
   }
 }

@@ -29,7 +29,7 @@ export interface BackupOutcome {
   skipped: string[]
   /** By the title of each repository; '' for a success. */
   failures: Record<string, string>
-  /** Undefined on a host of release 0.7.0. */
+  /** The scheduler adds the notices after the run. */
   notices?: BackupNotice[]
 }
 

@@ -26,8 +26,8 @@ export interface Leftover {
   /** The name of a volume, or a path on the host. */
   name: string
   size: number
-  /** The result of `placeIdentityOf`, or '' if the data may have writes that its handover lacked. Undefined on a host of release 0.8.0. */
-  id?: string | undefined
+  /** The result of `placeIdentityOf`, or '' if the data may have writes that its handover lacked. */
+  id: string
 }
 
 export interface LeftoverSearch {
@@ -39,7 +39,7 @@ export interface LeftoverSearch {
   modes?: HostDataModes | undefined
 }
 
-type Located = Omit<Leftover, 'size'> & { path: string }
+type Located = Pick<Leftover, 'kind' | 'name'> & { path: string }
 
 export function leftoverOperations(context: RecoveryContext) {
   const { root, engine, files } = context
@@ -69,7 +69,7 @@ export function leftoverOperations(context: RecoveryContext) {
     ): Promise<boolean> {
       const found = (await locate(context, search)).find((each) => each.name === name)
       const [set] = found?.kind === 'repository' ? dataSetsIn(search.project, [posix.basename(name)]) : []
-      if (set) return removeRepository(context, set, checkedIds ?? undefined)
+      if (set) return removeRepository(context, set, checkedIds ?? [])
       if (found) await (found.kind === 'volume' ? engine.volumes.remove(name) : removePaths([root + found.path]))
       return found !== undefined
     },

@@ -38,20 +38,20 @@ export async function surveyRepository(
 }
 
 /**
- * @param checkedIds the snapshots that the plugin has found unneeded. Release 0.8.0 checks none
+ * @param checkedIds the snapshots that the plugin has found unneeded
  * @returns false if the repository is needed
  */
 export async function removeRepository(
   context: RecoveryContext,
   set: DataSet,
-  checkedIds: readonly string[] | undefined,
+  checkedIds: readonly string[],
 ): Promise<boolean> {
   const { files } = context
   const lock = await lockRepository(files, set, 'delete')
   try {
     const contents = await surveyRepository(context, { kind: 'local' }, set).catch(() => undefined)
     if (contents === undefined || files.projects().includes(set.project)) return false
-    const checked = new Set(checkedIds ?? contents.ids)
+    const checked = new Set(checkedIds)
     if (contents.ids.some((id) => !checked.has(id))) return false
     if (foreignReasonOf(contents, requireSettings(context).cluster)) return false
     const directory = `${files.repositories}/${repositoryNameOf(set)}`

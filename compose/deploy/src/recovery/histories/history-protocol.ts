@@ -70,7 +70,7 @@ export async function requestImport(
     throw new Error(
       isAccepted
         ? `the connection to ${name} has failed (${error.message}). Check that host and the network`
-        : `${name} is down, lacks the backup password, or runs release 0.8.0 or earlier. If ${name} is up, run "docker rollcall host upgrade" and "docker rollcall protect"`,
+        : `${name} is down, or lacks the backup password. If ${name} is up, run "docker rollcall protect"`,
       { cause: error },
     )
   } finally {

@@ -63,7 +63,7 @@ interface KeptTree {
   isBehind: boolean
 }
 
-/** In the layout of `KeptCopies.removeAll`, so that release 0.8.0 removes the trees after a downgrade. */
+/** In the layout of `KeptCopies.removeAll`, which removes the trees with the last plan. */
 export const linksFolder = 'kept-links'
 const folder = `staging/${linksFolder}`
 /** How much longer than the interval of its backups an unused tree stays. */

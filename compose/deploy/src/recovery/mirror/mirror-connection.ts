@@ -38,7 +38,7 @@ export class MirrorConnection {
   ): Promise<Result<MirrorOperations, N>> {
     this.#write(() => this.#channel.send([name, ...args]))
     // The standby answers nothing after an error, so the later calls fail with that error.
-    const reply = this.#lastReply.then(() => this.#resultOf<N>(name))
+    const reply = this.#lastReply.then(() => this.#resultOf<N>())
     this.#lastReply = reply
     reply.catch(() => {})
     return reply
@@ -77,12 +77,12 @@ export class MirrorConnection {
     this.#lastWrite = this.#lastWrite.then(work).catch(() => {})
   }
 
-  async #resultOf<N extends keyof MirrorOperations>(name: N): Promise<Result<MirrorOperations, N>> {
+  async #resultOf<N extends keyof MirrorOperations>(): Promise<Result<MirrorOperations, N>> {
     const reply = await this.#channel.receive<Reply>().catch((error) => {
       if (!(error instanceof ChannelClosed)) throw error
       this.signal.throwIfAborted()
       throw new RoundInterrupted(`the connection to ${this.#standby} has failed (${error.message})`, { cause: error })
     })
-    return resultOf(name, reply)
+    return resultOf(reply)
   }
 }

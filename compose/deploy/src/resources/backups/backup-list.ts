@@ -23,7 +23,7 @@ interface BackupList {
 interface ListRequest {
   project: string
   record: ProjectRecord | undefined
-  /** Release 0.7.0 kept no index at further targets, so its repositories there are found only by these names and by the record. */
+  /** A repository that is missing from the index of a further target is found only by these names and by the record. */
   named?: readonly DataSet[]
   skipsFurtherTargets?: boolean
 }
@@ -39,17 +39,12 @@ export async function listBackups(
   const sets = [...named, ...(record ? dataSetsOf(project, record) : [])]
   const attempt = <T>(work: Promise<T>): Promise<T | undefined> =>
     work.catch((error) => void faults.add(messageOf(error)))
-  const [hosts, current] = await Promise.all([recovery.capable(), recovery.current()])
-  const reader = current[0] ?? hosts[0]
-  const listOnHost = async (host: Host, set: DataSet): Promise<Snapshot[]> =>
-    // A host of release 0.7.0 would drop the newer tags.
-    current[0] && !current.includes(host)
-      ? recovery.call(current[0], 'snapshots', await recovery.call(host, 'share', set), set)
-      : recovery.call(host, 'snapshots', { kind: 'local' }, set)
+  const hosts = await recovery.capable()
+  const [reader] = hosts
   const listHost = async (host: Host): Promise<void> => {
     for (const set of await recovery.call(host, 'repositories', project)) {
       sets.push(set)
-      for (const snapshot of (await attempt(listOnHost(host, set))) ?? [])
+      for (const snapshot of (await attempt(recovery.call(host, 'snapshots', { kind: 'local' }, set))) ?? [])
         found.push({ ...set, place: host.name, isOnHost: true, snapshot })
     }
   }
@@ -58,7 +53,7 @@ export async function listBackups(
     reader && (await attempt(settingsVersion(cluster, 'stale').then((version) => readSettings(recovery, version))))
   const listTarget = async (host: Host, url: string): Promise<void> => {
     if (settings) await recovery.call(host, 'writeSettings', settings)
-    const indexed = current.includes(host) ? await recovery.call(host, 'indexedRepositories', url, project) : []
+    const indexed = await recovery.call(host, 'indexedRepositories', url, project)
     for (const set of new Map([...sets, ...indexed].map((each) => [repositoryNameOf(each), each])).values())
       for (const snapshot of await recovery.call(host, 'snapshots', { kind: 'target', url }, set))
         found.push({ ...set, place: url, isOnHost: false, snapshot })
@@ -68,7 +63,7 @@ export async function listBackups(
   const hasOwn = found.some(({ snapshot }) => snapshot.cluster && snapshot.cluster === settings?.cluster)
   const otherClusterOf = ({ cluster: id, epoch }: Snapshot): string | undefined => {
     if (id) return id === settings?.cluster ? undefined : id
-    return hasOwn && record && epoch > highestEpochOf(record) ? 'of an older release' : undefined
+    return hasOwn && record && epoch > highestEpochOf(record) ? 'without an ID' : undefined
   }
   const groups = Map.groupBy(found, (copy) => `${repositoryNameOf(copy)} ${momentOf({ ...copy, ...copy.snapshot })}`)
   const backups = [...groups.values()].map((copies): Backup => {

@@ -4,6 +4,7 @@ import { randomBytes } from 'node:crypto'
 import { display, during } from '../../engine/activities.ts'
 import type { Host, Hosts } from '../../engine/hosts.ts'
 import { recoveryNetwork } from '../../engine/recovery-address.ts'
+import { isSupported } from '../../engine/supported-release.ts'
 import { HelperClient } from '../../helper/helper-client.ts'
 import { createHelper, startHelper } from '../../helper/helper-container.ts'
 import { HostSessions } from '../../helper/host-sessions.ts'
@@ -13,7 +14,6 @@ import {
   recoveryImage,
   recoveryImageLabel,
   recoveryProgram,
-  repositoryNameOf,
 } from '../../model/backups/recovery-plan.ts'
 import type { ContainerSummary } from '../../model/docker-shapes.ts'
 import { HostUnreachable, Refusal } from '../../model/errors.ts'
@@ -39,10 +39,9 @@ export const openRecovery: OpenRecovery = (host, name, socket) =>
   })
 
 export const unableHost = (name: string): string =>
-  `backups need the private network and this release of Rollcall on ${name}. Run "scripts/join.sh --secure --network" of this release there`
+  `backups need the private network on ${name}. Run "scripts/join.sh --secure --network" there`
 
 const longOperations: Partial<Record<keyof RecoveryOperations, string>> = {
-  backUp: 'Backing up',
   backUpNow: 'Backing up',
   backUpBeforeUpdate: 'Copying the data',
   awaitUploads: 'Waiting for running backups',
@@ -66,7 +65,6 @@ const otherOperations: typeof longOperations = {
 export class RecoveryHosts {
   readonly #hosts: Hosts
   readonly #sessions: HostSessions<RecoveryClient, [socket: string]>
-  readonly #versions = new Map<Host, number>()
   #sockets: Promise<Map<Host, string>> | undefined
 
   /** @param lockedProject ends the helpers of an interrupted command of that project */
@@ -78,47 +76,12 @@ export class RecoveryHosts {
 
   /** The reachable hosts that can take part in backups. */
   async capable(): Promise<Host[]> {
-    return [...(await this.#findSockets()).keys()]
+    return [...(await this.#findSockets()).keys()].filter(isSupported)
   }
 
-  /** The capable hosts that know format 2 of backups, and its operations. */
-  async current(): Promise<Host[]> {
-    return (await this.capable()).filter((host) => this.#versions.get(host) !== 1)
-  }
-
-  /** The capable hosts that read the plans of `x-rollcall`. */
-  async knowingUnits(): Promise<Host[]> {
-    return (await this.capable()).filter((host) => (this.#versions.get(host) ?? 0) >= 3)
-  }
-
-  /** The capable hosts that run scheduled jobs, and have the operations of `prune`. */
-  async knowingJobs(): Promise<Host[]> {
-    return (await this.capable()).filter((host) => (this.#versions.get(host) ?? 0) >= 4)
-  }
-
-  /** The capable hosts that send and keep mirrors. */
-  async knowingMirrors(): Promise<Host[]> {
-    return (await this.capable()).filter((host) => (this.#versions.get(host) ?? 0) >= 5)
-  }
-
-  /** The reachable hosts that could run a unit, but only with backups. */
-  async lackingMirrors(): Promise<Host[]> {
-    const knowing = await this.knowingMirrors()
-    return (await this.knowingUnits()).filter((host) => !knowing.includes(host))
-  }
-
-  /** Whether every host has responded to the question about its release. */
-  async knowsAllReleases(): Promise<boolean> {
-    await this.#findSockets()
-    return this.#hosts.all.every((host) => this.#versions.has(host))
-  }
-
-  /** Freezes the services together, unless the host is too old for that. @param isForStandby skips the further targets @returns by repository */
-  async backUp(host: Host, sets: readonly DataSet[], isForStandby = false): Promise<Record<string, BackupOutcome>> {
-    if ((await this.current()).includes(host)) return this.call(host, 'backUpNow', sets, isForStandby)
-    const outcomes: Record<string, BackupOutcome> = {}
-    for (const set of sets) outcomes[repositoryNameOf(set)] = await this.call(host, 'backUp', set)
-    return outcomes
+  /** Freezes the services together. @param isForStandby skips the further targets @returns by repository */
+  backUp(host: Host, sets: readonly DataSet[], isForStandby = false): Promise<Record<string, BackupOutcome>> {
+    return this.call(host, 'backUpNow', sets, isForStandby)
   }
 
   /** Calls on one host take turns. An error names the host. @throws Refusal if the host cannot take part in backups */
@@ -155,7 +118,7 @@ export class RecoveryHosts {
     return this.#sessions.close()
   }
 
-  /** The network container shows the release, and where Docker's socket is. */
+  /** The network container shows where Docker's socket is. */
   #findSockets(): Promise<Map<Host, string>> {
     const filters = encodeURIComponent(
       JSON.stringify({ label: [recoveryImageLabel, 'com.docker.compose.service=network'] }),
@@ -165,7 +128,6 @@ export class RecoveryHosts {
         new Map(
           lists.flatMap(({ host, value: [container] }) => {
             const socket = container?.Mounts?.find(({ Destination }) => Destination === '/var/run/docker.sock')
-            this.#versions.set(host, Number(container?.Labels[recoveryImageLabel]))
             return socket ? [[host, socket.Source] as const] : []
           }),
         ),

@@ -6,8 +6,8 @@ import {
   createHelper,
   type Helper,
   type HelperContainer,
+  missingImage,
   startHelper,
-  tooOld,
 } from '../../helper/helper-container.ts'
 import { SerialQueues } from '../../model/serial-queues.ts'
 
@@ -41,7 +41,7 @@ export class FileHelpers {
       if (kept) this.#idle.delete(key)
       else await this.#close(key)
       const helper = kept ?? (await start(host, container))
-      const result = await helper.converse((channel) => conversation(channel, Number(helper.version)))
+      const result = await helper.converse(conversation)
       // Other projects would wait for a shared name.
       if (isReusable && [...this.lockedProjects].some((project) => container.name.endsWith(`-${project}`)))
         this.#idle.set(key, { helper, binds, since: Date.now() })
@@ -65,7 +65,7 @@ export class FileHelpers {
 
 async function start(host: Host, container: HelperContainer): Promise<Helper> {
   const id = await createHelper(host, container).catch((error) => {
-    throw error.status === 404 ? tooOld(host) : error
+    throw error.status === 404 ? missingImage(host) : error
   })
   return startHelper(host, id)
 }

@@ -44,8 +44,7 @@ export interface PathFacts {
   hasData: boolean
   /** Whether the path is the very same file or directory as on the user's machine, because the plugin runs on this host. */
   isLocal: boolean
-  /** Undefined for a host of release 0.8.0. */
-  network?: NetworkFacts | undefined
+  network: NetworkFacts
 }
 
 interface MountCopyOptions {
@@ -90,8 +89,7 @@ export class ProjectFiles {
 
   /** The paths in an adopted directory that have received files of the project. */
   adoptedPaths(host: Host, project: string): Promise<string[]> {
-    return this.converse(host, this.#examiner, async (channel, version) => {
-      if (version < 2) return []
+    return this.converse(host, this.#examiner, async (channel) => {
       await channel.send({ action: 'list-adopted', project } satisfies Request)
       return channel.receive<string[]>()
     })
@@ -99,8 +97,7 @@ export class ProjectFiles {
 
   /** Creates a directory and its parents, and flushes them. */
   createDirectory(host: Host, path: string): Promise<void> {
-    return this.converse(host, { name: 'rollcall-mkdir', Binds: [`${path}:/project`] }, async (channel, version) => {
-      if (version < 2) return
+    return this.converse(host, { name: 'rollcall-mkdir', Binds: [`${path}:/project`] }, async (channel) => {
       await channel.send({ action: 'flush' } satisfies Request)
       await channel.receive()
     })
@@ -125,26 +122,18 @@ export class ProjectFiles {
       Mounts: adopted.length === 0 ? [] : [{ Type: 'bind', Source, Target: posix.join('/adopted', Source) }],
     }
     const root = await containerRootOf(host)
-    const show = (lines: string[]): void => {
-      for (const line of lines) this.#cluster.log(line)
-    }
-    await this.converse(host, container, async (channel, version) => {
+    await this.converse(host, container, async (channel) => {
       const refresh = async (tree: TreeName): Promise<void> => {
         const listed = mountsIn(tree, mounts)
         const report = await upload(channel, tree, listed, root, {
-          version,
           isPartial: true,
           otherMounts: mountsIn(tree, mountsInUse).map(({ path }) => path),
           checkout: { ...(await checkoutOf(directory, listed, root)), removesFiles },
           track: this.#tracker(host),
         })
-        show(describeReport(host.name, files, report))
+        for (const line of describeReport(host.name, files, report)) this.#cluster.log(line)
         changed.push(...(report.added ?? []), ...(report.updated ?? []), ...(report.removed ?? []))
       }
-      if (version < 2)
-        show([
-          `Warning: ${host.name} runs an older Rollcall, so changed files are not listed, get their local owner, and are never removed. Run "docker rollcall host upgrade".`,
-        ])
       await refresh('project')
       if (adopted.length === 0) return
       const [facts] = await examine(channel, 'adopted', [adoptedDirectory], [directory])
@@ -184,9 +173,8 @@ export class ProjectFiles {
     }
     const trackedPaths = all.flatMap(({ path, file }) => (file.isTracked ? path : []))
     const container = { name: `rollcall-files-${project}`, Binds: [`${directoryOf(project)}:/project`] }
-    const report = await this.converse(host, container, (channel, version) =>
+    const report = await this.converse(host, container, (channel) =>
       upload(channel, 'project', mounts, root, {
-        version,
         origin,
         isPartial: true,
         track: this.#tracker(host),
@@ -230,10 +218,9 @@ export class ProjectFiles {
       )
       const root = await containerRootOf(to)
       const container = { name: `rollcall-files-${project}`, Binds: [`${directoryOf(project)}:/project`] }
-      await this.converse(to, container, (channel, version) =>
+      await this.converse(to, container, (channel) =>
         upload(channel, 'project', copies, root, {
           ...scope,
-          version,
           origin,
           isPartial: true,
           track: this.#tracker(to),
@@ -259,11 +246,11 @@ export class ProjectFiles {
     })
     if (id === undefined) return
     const root = await containerRootOf(host)
-    await runHelper(host, id, async (channel, version) => {
+    await runHelper(host, id, async (channel) => {
       const otherMounts = mountsInUse.map(
         (mount) => manifestEntryOf({ project, adoptedDirectory: undefined }, mount).path,
       )
-      await upload(channel, 'project', [], root, { version, otherMounts })
+      await upload(channel, 'project', [], root, { otherMounts })
       await channel.send({ action: 'remove-if-empty', project } satisfies Request)
       await channel.receive()
     })

@@ -24,8 +24,6 @@ export interface Origin {
 }
 
 export interface UploadOptions extends Omit<Listing, 'mounts' | 'entries'> {
-  /** The host's version of the protocol. */
-  version: number
   origin?: Origin
   /** Runs `send`, which sends the content of files, and reports the size of each chunk. */
   track?(files: number, bytes: number, send: (advance?: (bytes: number) => void) => Promise<void>): Promise<void>
@@ -37,14 +35,13 @@ export async function upload(
   tree: TreeName,
   mounts: LocalMount[],
   root: Owner,
-  { version, origin = { listFiles, contentOf }, track = (_files, _bytes, send) => send(), ...scope }: UploadOptions,
+  { origin = { listFiles, contentOf }, track = (_files, _bytes, send) => send(), ...scope }: UploadOptions,
 ): Promise<Report> {
   await channel.send({ action: 'synchronize', tree, rootGroup: root.gid } satisfies Request)
   const hashes = new Map(await channel.receive<Hashes>())
   const heartbeat = setInterval(() => channel.write('\n').catch(() => {}), heartbeatInterval)
   const entries = await origin.listFiles(mounts, root, hashes).finally(() => clearInterval(heartbeat))
-  const listing: Listing = { mounts, entries: [...entries], ...scope }
-  await channel.send(version < 2 ? withoutRemovals(listing) : listing)
+  await channel.send({ mounts, entries: [...entries], ...scope } satisfies Listing)
 
   const sourceOf = (path: string): string => {
     const mount = mounts.find((each) => isWithin(path, each.path))
@@ -78,23 +75,5 @@ export async function upload(
         if (left > 0) throw changed(path)
       }
     })
-  }
-}
-
-/**
- * A host of version 1 removes whatever the listing lacks, except outside of the mounts of a partial listing, and except in a data mount
- * that is a placeholder. Such a host also never replaces a path with a placeholder.
- */
-function withoutRemovals({ mounts, entries, isPartial, otherMounts = [] }: Listing): Listing {
-  const directories = new Set(entries.flatMap(([path, { type }]) => (type === 'directory' ? path : [])))
-  const isMountedDirectory = (path: string): boolean =>
-    directories.has(path) && mounts.some((each) => each.path === path)
-  return {
-    mounts: mounts.filter(({ path, isData }) => isData || !directories.has(path)),
-    entries: entries.map(([path, entry]) => [
-      path,
-      isMountedDirectory(path) ? { ...entry, isPlaceholder: true } : entry,
-    ]),
-    isPartial: isPartial || otherMounts.length > 0,
   }
 }

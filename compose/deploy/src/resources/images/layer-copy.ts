@@ -30,7 +30,7 @@ export async function copyMissingLayers(
   advance: (bytes: number) => void,
 ): Promise<{ id: string; summary: string }> {
   const name = `rollcall-image-${randomBytes(6).toString('hex')}`
-  const [source, target] = [from, to].map((host) => HostDisk.of(host, name, 'host', 2)) as [HostDisk, HostDisk]
+  const [source, target] = [from, to].map((host) => HostDisk.of(host, name, 'host')) as [HostDisk, HostDisk]
   try {
     const [{ DriverStatus }] = await Promise.all([useEngine(from, source), useEngine(to, target)])
     const layers = image.RootFS.Layers ?? []

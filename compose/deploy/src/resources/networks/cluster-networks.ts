@@ -102,7 +102,7 @@ export class ClusterNetworks {
         if (name === privateNetworkName || (users.flat().length > 0 && !isSplitByHand))
           throw new Refusal(
             network.isSpanning || name === privateNetworkName
-              ? `${host.name} cannot join the network ${name}. Run "scripts/join.sh --secure --network" of this release on ${host.name}, or place the service on another host`
+              ? `${host.name} cannot join the network ${name}. Run "scripts/join.sh --secure --network" on ${host.name}, or place the service on another host`
               : `the network ${name} does not span hosts, and has containers on ${users.flat().join(' and ')}. Place the service there instead of on ${host.name}, or remove the network and create it again without its own ipam, driver or IPv6`,
           )
         if (network.isSpanning) await this.#removeParts(network)

@@ -360,7 +360,7 @@ describe('networks in the plugin', () => {
     assert.deepEqual((await networks().survey()).networks, { lan: { hosts: ['host1', 'host2'], spansHosts: false } })
   })
 
-  it('leaves out a host with an older release', async () => {
+  it('leaves out a host that announces no networks', async () => {
     const { all, create, run, networks } = bench()
     all[2].canSpan = false
     await create('blog')

@@ -32,9 +32,7 @@ export interface NetworkSurvey {
   networks: Record<string, { hosts: string[]; spansHosts: boolean }>
   /** The hosts that can join a network that spans hosts. */
   privateNetworkHosts: string[]
-  /** The hosts that forward the ports that follow their service. */
-  forwardingHosts: string[]
-  /** The containers with such ports, including stopped containers and those of failed hosts. */
+  /** The containers with ports that follow their service, including stopped containers and those of failed hosts. */
   portOwners: PortOwner[]
 }
 
@@ -89,9 +87,8 @@ export class Networks {
     const privateNetworkHosts = this.#cluster.hosts.all
       .map(({ name }) => name)
       .filter((name) => announcements.get(name)?.networks)
-    const forwardingHosts = privateNetworkHosts.filter((name) => announcements.get(name)?.networks?.forwardsPorts)
     const portOwners = [...announcements.values()].flatMap((announcement) => announcement.portOwners)
-    return { networks: Object.fromEntries(networks), privateNetworkHosts, forwardingHosts, portOwners }
+    return { networks: Object.fromEntries(networks), privateNetworkHosts, portOwners }
   }
 
   /** @param query the client's query string, with its `?` */

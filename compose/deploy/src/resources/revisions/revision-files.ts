@@ -50,7 +50,7 @@ export class RevisionFiles {
     for (const host of hosts) this.#disks.of(host).prepare()
   }
 
-  /** @throws Refusal if a host is too old for revisions */
+  /** @throws Refusal if a host lacks the helper's image */
   async requireHelpers(hosts: readonly Host[]): Promise<void> {
     await Promise.all(hosts.map((host) => this.#disks.of(host).call('lackedContents', this.#project, [])))
   }

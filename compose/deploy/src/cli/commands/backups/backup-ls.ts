@@ -72,7 +72,7 @@ async function listProjects(resources: Resources, recovery: RecoveryHosts): Prom
   const records = await resources.records.projects()
   const faults: string[] = []
   const names = [...records].flatMap(([name, record]) => (highestEpochOf(record) > 0 ? name : []))
-  for (const host of await recovery.knowingJobs())
+  for (const host of await recovery.capable())
     await recovery.call(host, 'projectsWithLeftovers').then(
       (found) => names.push(...found),
       (error) => faults.push(messageOf(error)),
@@ -150,14 +150,14 @@ function reachText({ oldestAt, elsewhere }: BackupSummary, now: Millis): string 
 const keepText = (record: ProjectRecord | undefined): string =>
   record ? keepForText(record.keepBackups ?? defaultKeepFor) : 'unknown'
 
-/** Such as "3.1 GB on host1, unknown on host2". Hosts of release 0.8.0 do not tell the size. */
+/** Such as "3.1 GB on host1, unknown on host2". */
 async function sizesText(recovery: RecoveryHosts, project: string, backups: readonly Backup[]): Promise<string> {
   const holders = union(
     backups.flatMap(({ copies }) => copies.flatMap(({ place, isOnHost }) => (isOnHost ? place : []))),
   )
-  const knowing = await recovery.knowingMirrors()
+  const capable = await recovery.capable()
   const texts = holders.sort().map(async (name) => {
-    const host = knowing.find((each) => each.name === name)
+    const host = capable.find((each) => each.name === name)
     const bytes = host && (await recovery.call(host, 'repositoryBytes', project).catch(() => undefined))
     return `${bytes === undefined ? 'unknown' : sizeText(bytes)} on ${name}`
   })

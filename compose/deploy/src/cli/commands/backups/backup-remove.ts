@@ -178,9 +178,9 @@ async function deleteFrom(
 
 const countText = (count: number): string => `${count} ${count === 1 ? 'backup' : 'backups'}`
 
-/** @param holder undefined for a further target, which any current host can reach */
+/** @param holder undefined for a further target, which any host can reach */
 async function deletingHost(recovery: RecoveryHosts, holder: Host | undefined): Promise<Host> {
-  const host = (await recovery.knowingMirrors()).find((each) => each === (holder ?? each))
+  const host = (await recovery.capable()).find((each) => each === (holder ?? each))
   if (host === undefined) throw new Error(unableHost(holder?.name ?? 'a host'))
   return host
 }

@@ -46,7 +46,7 @@ async function passFrom(
   host: Host,
   project: string,
 ): Promise<boolean[]> {
-  if (!(await recovery.knowingMirrors()).includes(host)) {
+  if (!(await recovery.capable()).includes(host)) {
     const reports = resources.hosts.failureOf(host) ? await reportedBackups(resources) : []
     if (reports.some((each) => each.kind === 'history' && each.project === project && each.host === host.name))
       throw new Error(`${host.name} has earlier backups, but is unreachable. Run the command again when it is back`)

@@ -9,7 +9,7 @@ networks in the plugin keeps the part that a host had during the removal out of 
   - 'Refusal: the network blog cannot extend to host1, which has a separate network blog. On host1, remove its containers and run "docker network rm blog"'
 networks in the plugin copies an ordinary network to another host only while it is unused:
   - "Refusal: the network lan does not span hosts, and has containers on host2. Place the service there instead of on host3, or remove the network and create it again without its own ipam, driver or IPv6"
-networks in the plugin leaves out a host with an older release:
-  - 'Refusal: host3 cannot join the network blog. Run "scripts/join.sh --secure --network" of this release on host3, or place the service on another host'
+networks in the plugin leaves out a host that announces no networks:
+  - 'Refusal: host3 cannot join the network blog. Run "scripts/join.sh --secure --network" on host3, or place the service on another host'
 networks in the plugin with a Docker that may forward no queries from internal networks advises another Docker if a new container would have the same problem:
   - "Warning: with Docker 20.10.24+dfsg1 on host1, containers that have only internal networks (back) may be unable to resolve replicas, and services on other hosts. Install Docker 26.1.3 or newer, or add these containers to a network that is not internal."
