@@ -8,20 +8,20 @@ import { web } from './rolling-projects.ts'
 
 describe('an up with a fault after its last container has started', () => {
   let bench: FailoverBench
-  const { end } = Deployment.prototype
+  const { finish } = Deployment.prototype
   const api = { ...web(1), restart: 'always', labels: { 'rollcall.failover': 'true' } }
   beforeEach(() => {
     bench = new FailoverBench()
   })
   afterEach(() => {
-    Deployment.prototype.end = end
+    Deployment.prototype.finish = finish
     bench.close()
   })
 
   function beforeEnd(fault: () => void): void {
-    Deployment.prototype.end = function () {
+    Deployment.prototype.finish = function (result) {
       fault()
-      return end.call(this)
+      return finish.call(this, result)
     }
   }
   const loseQuorum = () => bench.intercept((request) => (request.startsWith('PUT /v1/') ? 'refused' : undefined))
@@ -65,6 +65,15 @@ describe('an up with a fault after its last container has started', () => {
     beforeEnd(() => bench.intercept((request) => (request === 'HELPER applyFailover' ? 'refused' : undefined)))
     assert.equal(await bench.deploy({ api }), 1, bench.report())
     assertMentions(bench.log, 'cannot prepare the standby of api')
+  })
+
+  it('names the step that has failed', async () => {
+    Deployment.prototype.finish = function (result) {
+      this.jobs.conclude = () => Promise.reject(new Error('no answer'))
+      return finish.call(this, result)
+    }
+    assert.equal(await bench.deploy({ api }), 1, bench.report())
+    assertMentions(bench.log, 'cannot schedule the jobs of project shop: no answer')
   })
 
   it('succeeds if the project asks for no protection', async () => {

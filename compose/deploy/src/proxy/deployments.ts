@@ -1,6 +1,7 @@
 /**
  * Decides when a `Deployment` begins and ends. Docker's API does not tell where a client's command ends, so a deployment lasts until the
  * project has not been changed for a few seconds. `docker rollcall compose` knows the command, and announces it.
+ * A detached `up` also knows its end, and finishes its deployment itself.
  */
 import { statSync } from 'node:fs'
 import { messageOf } from '../model/errors.ts'
@@ -34,13 +35,11 @@ interface OpenDeployment {
 
 export class Deployments {
   announcement: Announcement | undefined
-  /** Whether a deployment has ended without setting up its backups or standbys. */
-  lacksProtection = false
   readonly #resources: Resources
   readonly #open = new Map<string, OpenDeployment>()
   /** A deployment begins only after its predecessor has ended. */
   readonly #queues = new SerialQueues()
-  readonly #endings = new Set<Promise<void>>()
+  readonly #endings = new Set<Promise<unknown>>()
 
   constructor(resources: Resources) {
     this.#resources = resources
@@ -71,6 +70,12 @@ export class Deployments {
     } finally {
       if (--open.pendingChanges === 0) open.timer = setTimeout(() => this.#end(project), timeout)
     }
+  }
+
+  /** Stops the timer of the project's deployment. The caller must finish that deployment, and release its lock. */
+  detach(project: string): void {
+    clearTimeout(this.#open.get(project)?.timer)
+    this.#open.delete(project)
   }
 
   /** Whether this process holds the project's lock, or waits for the lock. */
@@ -158,10 +163,7 @@ export class Deployments {
     this.#open.delete(project)
     const ending = this.#queues.run(project, () =>
       open.deployment.then(
-        async (deployment) => {
-          await deployment.end()
-          this.lacksProtection ||= deployment.lacksProtection
-        },
+        (deployment) => deployment.end(),
         () => {},
       ),
     )

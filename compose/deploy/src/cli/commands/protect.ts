@@ -54,7 +54,7 @@ export async function protectProjects(resources: Resources, onlyProject?: string
       deployment.backups.rewritePlans()
       deployment.failover.replacesUnarmedPlans = !isChanged
       deployment.jobs.replacesPlans = true
-      await deployment.end()
+      const { lacksProtection } = await deployment.end()
       const { record, unobservedHosts } = deployment.state
       const units = Object.entries(record.failovers ?? {}).filter(([, { owner }]) => owner !== '')
       const shown = (host: string): string => (unobservedHosts.includes(host) ? `${host} (unreachable)` : host)
@@ -64,7 +64,7 @@ export async function protectProjects(resources: Resources, onlyProject?: string
         if (own === project)
           print(`${project}: ${job?.hosts.map(shown).join(' or ') || 'no host'} runs the job ${service}.`)
       const hosts = units.flatMap(([, { owner, standby }]) => [owner, standby])
-      results.push(!deployment.lacksProtection && hosts.every((host) => host !== '' && !unobservedHosts.includes(host)))
+      results.push(!lacksProtection && hosts.every((host) => host !== '' && !unobservedHosts.includes(host)))
     } catch (error) {
       resources.log(`Warning: cannot prepare the standbys of project ${project}: ${messageOf(error)}`)
       results.push(false)

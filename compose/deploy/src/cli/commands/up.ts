@@ -7,7 +7,7 @@ import type { HostContainer } from '../../model/observed-record.ts'
 import { listOf } from '../../model/placement/wording.ts'
 import { failoverWarnings } from '../../operations/failover/standby-choices.ts'
 import { containersWithOldSecrets, warnOfJobsLeftBehind } from '../../operations/jobs/outdated-jobs.ts'
-import type { Deployment } from '../../operations/projects/deployment.ts'
+import type { Deployment, DeploymentOutcome, DeploymentResult } from '../../operations/projects/deployment.ts'
 import { type PendingWork, pendingSteps } from '../../operations/projects/pending-work.ts'
 import { containersOf, type ProjectState } from '../../operations/projects/project-state.ts'
 import type { ProxyContext } from '../../proxy/call.ts'
@@ -42,10 +42,11 @@ interface ComposeResult extends PlacedProject {
   status: number
 }
 
-interface AppliedUp {
+interface AppliedUp extends ComposeResult, DeploymentResult {
   deployment: Deployment
-  status: number
   former: FormerProject
+  /** The lasting warnings that an `up` without changes repeats instead of asking the hosts. */
+  dangers: string[]
 }
 
 /** @returns the exit status */
@@ -53,21 +54,17 @@ export async function up(command: UpCommand): Promise<number> {
   const { context, local, review } = command
   if (review && pendingSteps(review.pending).length === 0) return reportUnchanged(command, review)
   review?.forget()
-  const { deployment, status, former } = await context.deployments.change(
-    local.project.name,
-    (locked) => apply(command, locked),
-    {
-      areImagesRecorded: review?.pending.revision === false,
-    },
-  )
-  // `Deployment.end` stores the revision, sets up the backups and the standbys, and releases the lock.
-  await context.deployments.close()
+  const options = { areImagesRecorded: review?.pending.revision === false }
+  const applied = await context.deployments.change(local.project.name, (locked) => apply(command, locked), options)
+  const outcome = await finish(command, applied)
+  const { deployment, status, former } = applied
   if (status !== 0) return status
   const { state } = deployment
-  const finalStatus = reportResult(command, deployment)
+  reportOutcome(command, state, outcome)
   await adviseAfterUp(context, deployment, local, former)
   await checkSites(context, newSites(local.project, former.containers, containersOf(state)), state.otherContainers)
-  return finalStatus
+  // A pipeline must notice that the project runs without its backups or standbys.
+  return Number(outcome.lacksProtection)
 }
 
 async function apply(command: UpCommand, deployment: Deployment): Promise<AppliedUp> {
@@ -81,11 +78,49 @@ async function apply(command: UpCommand, deployment: Deployment): Promise<Applie
   const outdatedJobs = await containersWithOldSecrets(deployment, local.project, local.services)
   context.images.composeLabels.outdatedIds.push(...outdatedJobs)
   const result = await updateContainers(command, deployment, placed)
-  await recordContainers(command, deployment, result, pending)
+  const hasChanged = pending?.revision !== false || deployment.history.hasAttempts
+  if (result.status === 0) await recordContainers(command, deployment, hasChanged)
+  else await deployment.observe().catch(() => {})
   // A service may have failed because it has lost its data.
   await warnOfFormerData(context, deployment, local, former.containers)
-  await warnOfDangers(context, deployment, local, pending?.revision === false ? command.review?.dangers : undefined)
-  return { deployment, status: result.status, former }
+  const knownDangers = pending?.revision === false ? command.review?.dangers : undefined
+  const dangers = await warnOfDangers(context, deployment, local, knownDangers)
+  const deployedProject = result.status === 0 && hasChanged ? local.project : undefined
+  return { ...result, deployment, deployedProject, former, dangers }
+}
+
+/** Stores the revision, sets up the backups and the standbys, and releases the lock. */
+async function finish(command: UpCommand, applied: AppliedUp): Promise<DeploymentOutcome> {
+  const { context, parsed, review } = command
+  const { deployment, deployedProject, status } = applied
+  const { state, history } = deployment
+  const isComplete = review !== undefined && status === 0 && !isSet(parsed, 'no-recreate') && !isSet(parsed, 'no-start')
+  context.deployments.detach(state.name)
+  const [outcome] = await Promise.all([
+    deployment.finish({ deployedProject }),
+    // Otherwise the next command would record the images of the new containers.
+    isComplete && history.hasAttempts && context.images.versions.recordProject(state.name),
+  ])
+  const mayBeSkipped = isComplete && outcome.isSetUp && !outcome.lacksProtection
+  await deployment.release(mayBeSkipped ? rememberSuccess(command, review, applied) : undefined)
+  return outcome
+}
+
+/** Lets the next `up` end early if nothing has changed. Needs the lock. */
+async function rememberSuccess(
+  { context, local }: UpCommand,
+  review: UpReview,
+  { deployment, standbys, dangers }: AppliedUp,
+): Promise<void> {
+  const { state, planner, lastingWarnings } = deployment
+  const lasting = [
+    ...(await planner.place(local)).warnings,
+    ...failoverWarnings(state, local, standbys),
+    ...lastingWarnings,
+  ]
+  // Any other warning may be about work that the next `up` has to repeat.
+  if ([...context.warnings].every((warning) => lasting.includes(warning)))
+    await review.remember([...new Set(lasting)], dangers)
 }
 
 function reportUnchanged({ context: { log, hosts }, local }: UpCommand, { snapshot, warnings }: UpReview): number {
@@ -133,16 +168,14 @@ async function updateContainers(
   return { ...placed, status }
 }
 
+/** Call when Compose has succeeded. */
 async function recordContainers(
-  { context, parsed, local, review }: UpCommand,
+  { context, parsed, local }: UpCommand,
   deployment: Deployment,
-  { status, standbys }: ComposeResult,
-  pending: PendingWork | undefined,
+  hasChanged: boolean,
 ): Promise<void> {
-  const { state, planner, lastingWarnings } = deployment
-  if (status !== 0) return void (await deployment.observe().catch(() => {}))
-  if (pending?.revision !== false || deployment.history.hasAttempts) {
-    deployment.deployedProject = local.project
+  const { state } = deployment
+  if (hasChanged) {
     deployment.revisions.noteSuccess(local, !isSet(parsed, 'no-recreate'))
     await deployment.observe()
   }
@@ -157,30 +190,14 @@ async function recordContainers(
   )
   warnOfUncoveredData(deployment, local)
   await warnOfJobsLeftBehind(context, deployment, local, isSet(parsed, 'no-recreate') ? [] : local.services)
-  if (review === undefined || isSet(parsed, 'no-recreate') || isSet(parsed, 'no-start')) return
-  // Otherwise the next command would record the images of the new containers.
-  const images = deployment.history.hasAttempts && context.images.versions.recordProject(state.name)
-  deployment.afterSuccess = async () => {
-    await images
-    const lasting = [
-      ...(await planner.place(local)).warnings,
-      ...failoverWarnings(state, local, standbys),
-      ...lastingWarnings,
-    ]
-    // Any other warning may be about work that the next `up` has to repeat.
-    if ([...context.warnings].every((warning) => lasting.includes(warning)))
-      await review.remember([...new Set(lasting)], deployment.dangers)
-  }
 }
 
-/** A pipeline must notice that the project runs without its backups or standbys. @returns the exit status */
-function reportResult({ context }: UpCommand, { state, unprotectedServices }: Deployment): number {
+function reportOutcome({ context }: UpCommand, state: ProjectState, { unprotectedServices }: DeploymentOutcome): void {
   print(`\n${runningTable(allContainers(state), context.hosts.all)}`)
   if (unprotectedServices.length > 0)
     context.log(
       `Error: cannot set up the backups or the standby of ${listOf(unprotectedServices)}. When the cluster works again, run "docker rollcall compose up -d".`,
     )
-  return Number(context.deployments.lacksProtection)
 }
 
 /** Includes the recorded containers of unreachable hosts. */

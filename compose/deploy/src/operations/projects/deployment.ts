@@ -2,6 +2,7 @@
 
 import { during } from '../../engine/activities.ts'
 import { unfinishedRestore } from '../../model/backups/backup-records.ts'
+import type { Completed } from '../../model/completed-step.ts'
 import { messageOf, Refusal } from '../../model/errors.ts'
 import { projectLabel } from '../../model/labels.ts'
 import { unfinishedMove } from '../../model/moves/move-record.ts'
@@ -60,6 +61,21 @@ export async function beginDeployment(
   }
 }
 
+/** What a command knows about its work, beyond what the containers show. */
+export interface DeploymentResult {
+  /** The project of a successful `up` that has changed something. */
+  deployedProject?: ComposeProject | undefined
+}
+
+export interface DeploymentOutcome {
+  /** Whether the steps for the revision, the backups, the standbys and the schedules have all run. */
+  isSetUp: boolean
+  /** Whether a service lacks the backups, the standby or the schedule that it asks for. */
+  lacksProtection: boolean
+  /** The services that may lack their backups or their standby, unless a warning has said so. */
+  unprotectedServices: string[]
+}
+
 /** Each feature uses only the features above it. */
 export class Deployment extends LockedProject {
   readonly files: DeployedFiles
@@ -72,14 +88,6 @@ export class Deployment extends LockedProject {
   readonly retention: RecordedRetention
   /** The services of which a client has stopped a container. */
   readonly stoppedServices = new Set<string>()
-  /** After `end`: the services that may lack their backups or their standby, unless a warning has said so. */
-  unprotectedServices: string[] = []
-  /** The lasting warnings that an `up` without changes repeats instead of asking the hosts. */
-  dangers: string[] = []
-  /** The project of a successful `up`. */
-  deployedProject: ComposeProject | undefined
-  /** Runs under the lock, if `end` has set up everything. */
-  afterSuccess: (() => Promise<void>) | undefined
   readonly #resources: Resources
 
   constructor(resources: Resources, lock: ProjectLock | undefined, state: ProjectState, saved: ProjectRecord) {
@@ -98,45 +106,66 @@ export class Deployment extends LockedProject {
     this.retention = new RecordedRetention(this)
   }
 
-  /** Records the result, removes the copies that no container needs any more, and releases the lock. Never fails. */
-  async end(): Promise<void> {
-    if (this.state.name === '') return
-    const containers = containersOf(this.state)
-    let isSetUp = false
-    let awaitsHosts = false
-    try {
-      const observation = await this.observe()
-      await this.jobContainers.conclude(this.#recordStops())
-      const revision = await this.revisions.conclude(observation)
-      const standbys = await this.failover.choose(revision)
-      const backups = await during('Updating the backup schedules', () => this.backups.conclude(standbys))
-      await during('Updating the standbys', () => this.failover.conclude(backups))
-      await during('Updating the scheduled jobs', () => this.jobs.conclude())
-      this.retention.conclude()
-      awaitsHosts = standbys.awaitsHosts
-      isSetUp = true
-      const observed = (await this.#resources.hosts.reachable()).filter(
-        ({ name }) => !this.state.unobservedHosts.includes(name),
-      )
-      await Promise.all(
-        observed.flatMap((host) => [this.adoptions.leaveMarker(host), this.files.removeUnused(host, observation)]),
-      )
-      await this.save()
-      if (this.deployedProject) await cleanUpAfterUp(this.#resources, this, this.deployedProject)
-    } catch (error) {
-      this.warn(`cannot update the record of project ${this.state.name}: ${messageOf(error)}`)
-    }
-    if (!this.lacksProtection)
-      this.unprotectedServices = unprotectedServices(this.state, containers, isSetUp, awaitsHosts)
-    await this.release(isSetUp && !this.lacksProtection ? this.afterSuccess?.() : undefined)
+  /** Finishes the deployment, and releases the lock. Never fails. */
+  async end(): Promise<DeploymentOutcome> {
+    if (this.state.name === '') return { isSetUp: true, lacksProtection: false, unprotectedServices: [] }
+    const outcome = await this.finish({})
+    await this.release()
+    return outcome
   }
 
-  /** Whether a service lacks the backups, the standby or the schedule that it asks for. Call after `end`. */
-  get lacksProtection(): boolean {
-    return (
-      [this.backups, this.failover, this.jobs].some(({ failures }) => failures.length > 0) ||
-      this.unprotectedServices.length > 0
+  /** Records the result, protects the project, and removes the copies that no container needs any more. Keeps the lock. Never fails. */
+  async finish(result: DeploymentResult): Promise<DeploymentOutcome> {
+    const containers = containersOf(this.state)
+    const warn = (error: unknown): undefined => void this.warn(messageOf(error))
+    const setUp = await this.#setUp().catch(warn)
+    if (setUp) await this.#cleanUp(setUp.observation, result).catch(warn)
+
+    const isSetUp = setUp !== undefined
+    const hasWarned = [this.backups, this.failover, this.jobs].some(({ failures }) => failures.length > 0)
+    const unprotected = hasWarned
+      ? []
+      : unprotectedServices(this.state, containers, isSetUp, setUp?.awaitsHosts ?? false)
+    return { isSetUp, lacksProtection: hasWarned || unprotected.length > 0, unprotectedServices: unprotected }
+  }
+
+  async #setUp(): Promise<{ observation: Completed<'observation'>; awaitsHosts: boolean }> {
+    const observation = await this.#step('update the record', () => this.observe())
+    await this.#step('update the containers of the jobs', () => this.jobContainers.conclude(this.#recordStops()))
+    const revision = await this.#step('store a revision', () => this.revisions.conclude(observation))
+    const standbys = await this.#step('choose the standbys', () => this.failover.choose(revision))
+    const backups = await this.#step('set up the backups', () =>
+      during('Updating the backup schedules', () => this.backups.conclude(standbys)),
     )
+    await this.#step('set up the standbys', () =>
+      during('Updating the standbys', () => this.failover.conclude(backups)),
+    )
+    await this.#step('schedule the jobs', () => during('Updating the scheduled jobs', () => this.jobs.conclude()))
+    this.retention.conclude()
+    return { observation, awaitsHosts: standbys.awaitsHosts }
+  }
+
+  async #cleanUp(observation: Completed<'observation'>, { deployedProject }: DeploymentResult): Promise<void> {
+    await this.#step('clean up the files', () => this.#cleanUpFiles(observation))
+    await this.#step('update the record', () => this.save())
+    if (deployedProject) await cleanUpAfterUp(this.#resources, this, deployedProject)
+  }
+
+  async #cleanUpFiles(observation: Completed<'observation'>): Promise<void> {
+    const reachable = await this.#resources.hosts.reachable()
+    const observed = reachable.filter(({ name }) => !this.state.unobservedHosts.includes(name))
+    await Promise.all(
+      observed.flatMap((host) => [this.adoptions.leaveMarker(host), this.files.removeUnused(host, observation)]),
+    )
+  }
+
+  /** @throws Error that names the step */
+  async #step<T>(purpose: string, work: () => Promise<T>): Promise<T> {
+    try {
+      return await work()
+    } catch (cause) {
+      throw new Error(`cannot ${purpose} of project ${this.state.name}: ${messageOf(cause)}`, { cause })
+    }
   }
 
   /** Compose also stops the containers that it replaces, and their dependents. @returns the services that a user has stopped */
