@@ -1,6 +1,15 @@
 /**
  * Runs a program that `parts.ts` has bundled, and is itself the first file of that program. Node's loader of ES modules takes longer for
  * the thirty parts of a command than the command takes for its work, and its compile cache belongs to one user.
+ *
+ * This loader is worth keeping while a command would start over 20 % slower without it. Compared with this loader and the images' code
+ * cache, esbuild's ES modules with a warm `module.enableCompileCache()` took this much more CPU time on Node 26.15 with two shared cores:
+ *
+ *   registry version    28 %    docker rollcall version    27 %    registry agent -dev, until it leads    35 %
+ *   registry kv get     23 %    docker rollcall --help     10 %
+ *
+ * To repeat the comparison, call `bundle` with the options of `bundleParts` but without its conversion to scripts, and run both builds in
+ * turn. The figures compare the medians of user plus system time, from 21 runs of each command and 7 runs of the agent.
  */
 const { Script } = process.getBuiltinModule('node:vm')
 
