@@ -67,7 +67,7 @@ COPY --from=programs /rollcall/compose/image/registry /rollcall/compose/image/he
 # A named volume takes its owner from the folder it is first mounted over.
 RUN ln -s registry /usr/local/bin/consul && mkdir /data && chown 10001:10001 /data
 COPY --from=programs /rollcall/compose/image/registry.json /etc/rollcall/registry.json
-COPY --from=programs /rollcall/compose/image/healthcheck.mjs /rollcall/compose/image/join-files.mjs /rollcall/dist/registry.mjs /usr/local/lib/rollcall/
+COPY --from=programs /rollcall/compose/image/migrations/healthcheck.mjs /rollcall/compose/image/join-files.mjs /rollcall/dist/registry.mjs /usr/local/lib/rollcall/
 COPY --from=programs /rollcall/dist/registry-parts /usr/local/lib/rollcall/registry-parts
 VOLUME ["/data"]
 EXPOSE 53/tcp 53/udp 8300 8301 8301/udp 8302 8302/udp 8400 8500
@@ -90,6 +90,7 @@ COPY --from=programs /rollcall/compose/image/registrator /usr/local/bin/registra
 COPY --from=programs /rollcall/dist/starter.mjs /rollcall/dist/entry.mjs /rollcall/dist/registrator.mjs /usr/local/lib/rollcall/
 COPY --from=programs /rollcall/dist/registrator-parts /usr/local/lib/rollcall/registrator-parts
 # scripts/installer/host/docker-plugin.ts copies the Docker CLI plugin to the host.
+# The scripts of 0.9.0 install the plugin only from an image with this label.
 LABEL rollcall.plugin="yes"
 COPY --from=programs /rollcall/dist/docker-rollcall.mjs /usr/local/lib/rollcall/
 COPY --from=programs /rollcall/dist/docker-rollcall-parts /usr/local/lib/rollcall/docker-rollcall-parts
@@ -105,7 +106,7 @@ LABEL org.opencontainers.image.title="rollcall/distributed_app" org.opencontaine
       org.opencontainers.image.description="A web application that registers itself, twice per host" \
       org.opencontainers.image.licenses="Apache-2.0"
 COPY --from=programs /rollcall/compose/image/healthcheck /usr/local/bin/healthcheck
-COPY --from=programs /rollcall/compose/image/healthcheck.mjs /rollcall/dist/distributed_app.mjs /usr/local/lib/rollcall/
+COPY --from=programs /rollcall/compose/image/migrations/healthcheck.mjs /rollcall/dist/distributed_app.mjs /usr/local/lib/rollcall/
 COPY --from=programs /rollcall/dist/distributed_app-parts /usr/local/lib/rollcall/distributed_app-parts
 EXPOSE 2001 2002
 USER 10001:10001

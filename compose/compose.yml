@@ -65,7 +65,6 @@ services:
       READ_REPLICA: "${READ_REPLICA:-}"
       WITNESS: "${WITNESS:-}"
       RECURSOR: "${RECURSOR:-}"
-      FORMER_RECURSOR: "${FORMER_RECURSOR:-}"
       UI_HOST_NAMES: "${UI_HOST_NAMES:-}"
       NOTIFY_FORMAT: "${NOTIFY_FORMAT:-}"
       BACKUP_INTERVAL: "${BACKUP_INTERVAL:-}"
@@ -82,20 +81,13 @@ services:
           set -- "-bootstrap-expect=$$SERVERS"
         fi
         for name in $$UI_HOST_NAMES; do set -- "$$@" "-ui-host-name=$$name"; done
-        # An older image, to which a failed upgrade returns, does not know these options. To look is faster than to ask: -help takes
-        # as long as the start of an agent.
-        knows() { grep -rqe "$$1" /usr/local/lib/rollcall; }
-        if knows resolv-file; then set -- "$$@" -resolv-file=/host-dns/resolv.conf; else RECURSOR=$${RECURSOR:-$$FORMER_RECURSOR}; fi
+        set -- "$$@" -resolv-file=/host-dns/resolv.conf
         for address in $$RECURSOR; do set -- "$$@" "-recursor=$$address"; done
-        if [ -n "$$NETWORK_DNS_PORT" ] && knows dns-network-port; then
-          set -- "$$@" "-dns-network-port=$$NETWORK_DNS_PORT"
-        fi
-        if [ "$$READ_REPLICA" = yes ] && knows read-replica; then set -- "$$@" -read-replica; fi
+        if [ -n "$$NETWORK_DNS_PORT" ]; then set -- "$$@" "-dns-network-port=$$NETWORK_DNS_PORT"; fi
+        if [ "$$READ_REPLICA" = yes ]; then set -- "$$@" -read-replica; fi
         if [ "$$WITNESS" = yes ]; then set -- "$$@" -witness; fi
-        if [ -n "$$NOTIFY_FORMAT$$BACKUP_INTERVAL" ] && knows backup-interval; then
-          [ -z "$$NOTIFY_FORMAT" ] || set -- "$$@" -notify-url-file=/notify/url "-notify-format=$$NOTIFY_FORMAT"
-          [ -z "$$BACKUP_INTERVAL" ] || set -- "$$@" "-backup-interval=$$BACKUP_INTERVAL"
-        fi
+        if [ -n "$$NOTIFY_FORMAT" ]; then set -- "$$@" -notify-url-file=/notify/url "-notify-format=$$NOTIFY_FORMAT"; fi
+        if [ -n "$$BACKUP_INTERVAL" ]; then set -- "$$@" "-backup-interval=$$BACKUP_INTERVAL"; fi
         exec registry agent -config-dir=/etc/rollcall -server -node="$$NODE_NAME" -advertise="$$PUBLIC_IP" "$$@"
     volumes:
       - "registry-data:/data"
@@ -160,16 +152,10 @@ services:
     entrypoint: ["/bin/sh", "-c"]
     command:
       - |
-        starter=/usr/local/lib/rollcall/starter.mjs
-        set -- node --max-semi-space-size=1 --optimize-for-size --no-concurrent-sparkplug --no-concurrent-recompilation \
-          $$starter /docker.sock /proxied.sock
-        # Older images have no init.
-        [ ! -e /usr/local/bin/init ] || set -- /usr/local/bin/init 'INT TERM' "$$@"
-        [ ! -e $$starter ] || exec setpriv --reuid=10001 --regid=10001 --groups="$$DOCKER_GID" \
-          --inh-caps=-all,+dac_read_search --ambient-caps=-all,+dac_read_search "$$@"
-        echo 'starter: this image is older than compose.yml and does not contain the starter; rebuild it with scripts/images.sh'
-        trap exit TERM
-        sleep 2147483647 & wait
+        exec setpriv --reuid=10001 --regid=10001 --groups="$$DOCKER_GID" \
+          --inh-caps=-all,+dac_read_search --ambient-caps=-all,+dac_read_search /usr/local/bin/init 'INT TERM' \
+          node --max-semi-space-size=1 --optimize-for-size --no-concurrent-sparkplug --no-concurrent-recompilation \
+          /usr/local/lib/rollcall/starter.mjs /docker.sock /proxied.sock
     volumes:
       - "${DOCKER_SOCKET:-/var/run/docker.sock}:/docker.sock"
       - "${PROXIED_SOCKET:-/dev/null}:/proxied.sock"

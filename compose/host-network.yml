@@ -42,7 +42,6 @@ services:
       READ_REPLICA: "${READ_REPLICA:-}"
       WITNESS: "${WITNESS:-}"
       RECURSOR: "${RECURSOR:-}"
-      FORMER_RECURSOR: "${FORMER_RECURSOR:-}"
       UI_HOST_NAMES: "${UI_HOST_NAMES:-}"
       NOTIFY_FORMAT: "${NOTIFY_FORMAT:-}"
       BACKUP_INTERVAL: "${BACKUP_INTERVAL:-}"
@@ -59,20 +58,13 @@ services:
           set -- "-bootstrap-expect=$$SERVERS"
         fi
         for name in $$UI_HOST_NAMES; do set -- "$$@" "-ui-host-name=$$name"; done
-        # An older image, to which a failed upgrade returns, does not know these options. To look is faster than to ask: -help takes
-        # as long as the start of an agent.
-        knows() { grep -rqe "$$1" /usr/local/lib/rollcall; }
-        if knows resolv-file; then set -- "$$@" -resolv-file=/host-dns/resolv.conf; else RECURSOR=$${RECURSOR:-$$FORMER_RECURSOR}; fi
+        set -- "$$@" -resolv-file=/host-dns/resolv.conf
         for address in $$RECURSOR; do set -- "$$@" "-recursor=$$address"; done
-        if [ -n "$$NETWORK_DNS_PORT" ] && knows dns-network-port; then
-          set -- "$$@" "-dns-network-port=$$NETWORK_DNS_PORT"
-        fi
-        if [ "$$READ_REPLICA" = yes ] && knows read-replica; then set -- "$$@" -read-replica; fi
+        if [ -n "$$NETWORK_DNS_PORT" ]; then set -- "$$@" "-dns-network-port=$$NETWORK_DNS_PORT"; fi
+        if [ "$$READ_REPLICA" = yes ]; then set -- "$$@" -read-replica; fi
         if [ "$$WITNESS" = yes ]; then set -- "$$@" -witness; fi
-        if [ -n "$$NOTIFY_FORMAT$$BACKUP_INTERVAL" ] && knows backup-interval; then
-          [ -z "$$NOTIFY_FORMAT" ] || set -- "$$@" -notify-url-file=/notify/url "-notify-format=$$NOTIFY_FORMAT"
-          [ -z "$$BACKUP_INTERVAL" ] || set -- "$$@" "-backup-interval=$$BACKUP_INTERVAL"
-        fi
+        if [ -n "$$NOTIFY_FORMAT" ]; then set -- "$$@" -notify-url-file=/notify/url "-notify-format=$$NOTIFY_FORMAT"; fi
+        if [ -n "$$BACKUP_INTERVAL" ]; then set -- "$$@" "-backup-interval=$$BACKUP_INTERVAL"; fi
         # By IPv6, too, where the other hosts use that.
         case "$$PUBLIC_IP $$HTTP_BIND" in *:*\ 0.0.0.0) HTTP_BIND=:: ;; esac
         # The registrator and the command line ask at loopback.

@@ -30,7 +30,6 @@ services:
     logging:
       driver: json-file
       options: { max-size: "10m", max-file: "3" }
-    # Variables instead of flags: an older image, to which a failed upgrade returns, ignores them.
     environment:
       NETWORK_PROJECTS: "${NETWORK_PROJECTS:-}"
       NETWORK_LISTENER_PORT: "${NETWORK_LISTENER_PORT:-}"

@@ -1,5 +1,6 @@
 /**
- * Answers the installer's questions about the cluster (lib/questions.ts). Runs in the registry's container, where the agent may be of any release.
+ * Answers the installer's questions about the cluster (lib/questions.ts). Runs in the registry's container. For the upgrade's check, that
+ * container may be of any release, so this file must not need the features of Node 26.
  * Node reads this file from standard input, so the file can import only Node's modules and types. The installer's programs.ts lists the exit statuses.
  */
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
@@ -36,8 +37,6 @@ type Member = Pick<Api.MemberShape, 'Name' | 'Status' | 'Tags'>
 const noAnswerStatus = 21
 const alive = 1
 const memberStatuses: MemberStatus[] = ['none', 'alive', 'leaving', 'left', 'failed']
-/** The data format level that has the table of peers. */
-const tunnelLevel = 9
 const tokenFile = '/data/security/tokens/agent'
 /** `docker rollcall connect` reads this file, and creates the same policy (compose/deploy/src/cli/access/deploy-token.ts). */
 const deployTokenFile = '/data/deploy-token'
@@ -48,7 +47,7 @@ service_prefix "" { policy = "read" }
 `
 /** A session holds this key while a host is upgraded or rebooted. The session expires if the script is killed. */
 const lockPath = '/v1/kv/rollcall/upgrade'
-/** The key's value is the host's name alone, as the scripts of all releases expect. The key's flags tell the purpose. */
+/** The key's value is the host's name alone. The key's flags tell the purpose. */
 const lockFlags: Record<LockPurpose, number> = { upgrade: 0, reboot: 1 }
 
 const refusal = (obstacle: string): Refusal => ({ ok: false, obstacle })
@@ -135,10 +134,10 @@ export function votes(
     // A host that has lost its data has a new ID, while its former ID may still vote.
     const server = servers.find((each) => each.ID === memberOf(host)?.Tags.id)
     if (server === undefined) {
-      return 'the leader has not added it as a server. Check that the leader can reach it on TCP port 8300, and that it does not run an older release'
+      return 'the leader has not added it as a server. Check that the leader can reach it on TCP port 8300'
     }
     if (server.Voter && isReplica(host)) {
-      return 'it still has a vote. Check that the other voters are healthy, and that the leader does not run an older release'
+      return 'it still has a vote. Check that the other voters are healthy'
     }
     if (server.Voter) return undefined
     if (!server.Healthy) return 'it has not caught up with the leader, or responds too slowly'
@@ -150,18 +149,12 @@ export function votes(
   return { ok: true, voters: servers?.filter((each) => each.Voter).length ?? 0 }
 }
 
-/** Whether a member can move into the tunnel. Agents below that level, and hosts outside the private network, could not reach it there. */
-export function canMove({ Level, Agents }: Api.LevelsShape, networkHosts: string[]): Verdict {
-  const names = (agents: Api.LevelsShape['Agents']) => agents.map((each) => each.Name).join(', ')
-  const agents = Agents.filter((each) => each.Status !== 'left')
-  if (Level < tunnelLevel) {
-    const older = names(agents.filter((each) => each.Level < tunnelLevel))
-    const remedy = `${older ? `Upgrade ${older} with scripts/join.sh, then run` : 'Run'} "registry operator levels -raise"`
-    return refusal(
-      `the tunnel requires data format level ${tunnelLevel}, but the cluster is at level ${Level}. ${remedy}`,
-    )
-  }
-  const outside = names(agents.filter((each) => !networkHosts.includes(each.Name)))
+/** Whether a member can move into the tunnel. Hosts outside the private network could not reach it there. */
+export function canMove(agents: { Name: string; Status: string }[], networkHosts: string[]): Verdict {
+  const outside = agents
+    .filter((each) => each.Status !== 'left' && !networkHosts.includes(each.Name))
+    .map((each) => each.Name)
+    .join(', ')
   if (outside === '') return { ok: true }
   return refusal(`all hosts must be in the private network. Run scripts/join.sh --network on ${outside}`)
 }
@@ -179,8 +172,8 @@ export function relayAfterRemoval(hosts: TunnelHostShape[], host: string): Verdi
 
 export function removalState(traces: Traces): Removal {
   const { status, serverId, inCatalog, inTunnel, tokens } = traces
-  if (status !== 'none' || serverId !== undefined || inCatalog || inTunnel) return { state: 'incomplete', traces }
-  return tokens > 0 ? { state: 'has-tokens', tokens } : { state: 'removed' }
+  const isIncomplete = status !== 'none' || serverId !== undefined || inCatalog || inTunnel || tokens > 0
+  return isIncomplete ? { state: 'incomplete', traces } : { state: 'removed' }
 }
 
 /** @param peers the Raft addresses of the voters */
@@ -498,7 +491,8 @@ const answers: { [Q in Question]: (args: ArgumentsOf<Q>) => Promise<AnswerTo<Q>>
 
   async 'tunnel-obstacle'() {
     const networkHosts = (await readNetworkEntries()).map((each) => each.Node)
-    return canMove(await read('/v1/rollcall/levels'), networkHosts)
+    const { Agents } = await read<Api.LevelsShape>('/v1/rollcall/levels')
+    return canMove(Agents, networkHosts)
   },
   async 'tunnel-addresses'({ host }) {
     const others = (await readNetworkEntries()).filter((each) => each.Node !== host)

@@ -11,7 +11,5 @@ find . -type f \( \( -name '*.sh' -exec chmod 755 {} + \) -o -exec chmod 644 {} 
 find . -type f | sort | while read -r name; do
   [[ -d ../${name%/*} ]] || mkdir -p "../${name%/*}"
   if [[ ! -e ../$name ]]; then mv "$name" "../$name"; elif [[ $(<"$name") != "$(<"../$name")" ]]; then write_file "../$name" 644 cat "$name"; fi
-  # Older releases have these files one directory higher.
-  [[ $name != ./scripts/host/* ]] || rm -f "../scripts/${name##*/}"
 done
 find . -type d | (cd .. && xargs sync --)

@@ -11,9 +11,9 @@ fail() {
   exit 1
 }
 
-# Returns if the command cannot run TypeScript. That accepts Node 22.18 or later, because an upgrade begins with the Node of the old release.
+# Returns unless the command is Node 26 or later, and can run TypeScript.
 run_with() { # COMMAND...
-  "$@" "$root/scripts/installer/lib/errors.ts" </dev/null &>/dev/null || return 0
+  "$@" "$root/scripts/installer/check-node.ts" </dev/null &>/dev/null || return 0
   exec "$@" --no-warnings "$root/scripts/installer/main.ts" "${script%.sh}" "$root" ${arguments[@]+"${arguments[@]}"}
 }
 

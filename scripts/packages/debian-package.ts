@@ -112,7 +112,7 @@ export async function buildDebianPackage(options: PackageOptions): Promise<strin
   }
 }
 
-/** That of package.json. `0.4.0~rc.1` is older than `0.4.0`, and a dash would begin the number of a revision. */
+/** That of package.json. `1.2.3~rc.1` sorts before `1.2.3`, and a dash would begin the number of a revision. */
 function debianVersion(): string {
   return JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')).version.replaceAll('-', '~')
 }

@@ -45,7 +45,8 @@ module.exports = function launch(name) {
   process.env.ROLLCALL_CALLED_AS = basename(process.argv[1])
   const words = process.argv.slice(2)
   const options = optionsFor(name, words)
-  if (options.length > 0 && process.execve !== undefined) {
+  // Windows has no execve.
+  if (options.length > 0 && process.platform !== 'win32') {
     if (name === 'registrator') process.env.MALLOC_ARENA_MAX = '1'
     process.execve(process.execPath, [process.execPath].concat(process.execArgv, options, program, words), process.env)
   }

@@ -22,8 +22,9 @@ const registratorImports: Record<string, string[]> = {
   docker: [],
   services: ['docker'],
   notices: ['docker', 'services'],
-  sync: ['docker', 'services', 'notices'],
-  network: ['docker'],
+  migrations: ['services'],
+  sync: ['docker', 'services', 'notices', 'migrations'],
+  network: ['docker', 'migrations'],
   starter: ['docker', 'notices'],
   entry: [],
 }

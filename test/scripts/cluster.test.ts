@@ -93,17 +93,10 @@ describe('the decisions of the installer', () => {
     matchSnapshot(results.map(([each, change]) => `${each}: ${textOf(change)}`))
   })
 
-  it('moves a host into the tunnel only at level 9, with all hosts in the private network', () => {
-    const agent = (Name: string, Level: number, Status = 'alive') => ({ Name, Level, Status, Server: true, Build: '' })
-    const result = (Level: number, ...Agents: ReturnType<typeof agent>[]) =>
-      canMove({ Level, NewestLevel: 9, Obstacles: [], Agents }, ['a', 'b'])
-    assert.deepEqual(result(9, agent('a', 9), agent('b', 9), agent('gone', 7, 'left')), ok)
-    const refusals = [
-      result(8, agent('a', 9), agent('b', 8)),
-      result(8, agent('a', 9), agent('b', 9)),
-      result(9, agent('a', 9), agent('c', 9), agent('d', 9, 'failed')),
-    ]
-    matchSnapshot(refusals.map(obstacleOf))
+  it('moves a host into the tunnel only with all hosts in the private network', () => {
+    const agent = (Name: string, Status = 'alive') => ({ Name, Status })
+    assert.deepEqual(canMove([agent('a'), agent('b'), agent('gone', 'left')], ['a', 'b']), ok)
+    matchSnapshot(obstacleOf(canMove([agent('a'), agent('c'), agent('d', 'failed')], ['a', 'b'])))
   })
 
   it('joins the tunnel through the other reachable agents in the tunnel', () => {
@@ -169,9 +162,9 @@ describe('the decisions of the installer', () => {
   it('calls a host removed only if nothing of the host is left', () => {
     const nothing = { status: 'none', inCatalog: false, inTunnel: false, tokens: 0 } as const
     assert.deepEqual(removalState(nothing), { state: 'removed' })
-    assert.deepEqual(removalState({ ...nothing, tokens: 4 }), { state: 'has-tokens', tokens: 4 })
     for (const trace of [
-      { status: 'left', tokens: 4 },
+      { status: 'left' },
+      { tokens: 4 },
       { serverId: 'id' },
       { inCatalog: true },
       { inTunnel: true },
@@ -308,7 +301,7 @@ for (const build of byEffort(['these sources'], ['these sources', 'the previous 
       assert.deepEqual(await turnOfFirst(), { state: 'needs-lock' })
     })
 
-    it('keep the lock of a reboot from an upgrade of the same host, with the value that older scripts read', async () => {
+    it('keep the lock of a reboot from an upgrade of the same host, with the value that 0.9.0 reads', async () => {
       const reboot = new TurnLock(at, { host: first.name, purpose: 'reboot', seconds: 900 })
       assert.equal(await reboot.acquire(), true)
       assert.deepEqual(await turnOfFirst(), { state: 'blocked', obstacle: `${first.name} is being rebooted` })
@@ -322,9 +315,8 @@ for (const build of byEffort(['these sources'], ['these sources', 'the previous 
       await first.http('PUT', '/v1/agent/service/register', '{"Name":"web"}')
       await until('the service', async () => (await first.json<unknown[]>('/v1/catalog/service/web')).length > 0)
       assert.deepEqual(await at('services', {}), ['web'])
-      const hasRoute = await first.http('GET', `/v1/rollcall/what-if?host=${first.name}`).then(Boolean, () => false)
       const consequences = await at('what-if', { host: first.name, topics: ['services'] })
-      assert.equal(consequences?.join().includes('web'), hasRoute ? true : undefined)
+      assertMentions(consequences?.join(), 'web')
     })
 
     it('remove a dead host', async () => {

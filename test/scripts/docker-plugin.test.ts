@@ -35,7 +35,7 @@ describe('the installation of the Docker plugin', () => {
   })
   afterEach(() => rmSync(folder, { recursive: true }))
 
-  it('happens once for each image, and keeps the plugin when an older image has none', () => {
+  it('happens once for each image, and keeps the plugin when the image is missing', () => {
     assertMentions(run(install), plugin())
     assert.equal(run(install), '')
     run(install, 'sha256:2')

@@ -48,7 +48,9 @@ describe('compose/image/healthcheck', () => {
 
   it('as healthcheck.mjs takes a URL with a user, like the released one', async () => {
     const codeOf = async (address: string) =>
-      (await once(spawn(process.execPath, [join(root, 'compose/image/healthcheck.mjs'), address]), 'exit'))[0]
+      (
+        await once(spawn(process.execPath, [join(root, 'compose/image/migrations/healthcheck.mjs'), address]), 'exit')
+      )[0]
     const withUser = url.replace('//', '//user:secret@')
     assert.deepEqual([await codeOf(`${withUser}/200`), await codeOf(`${withUser}/503`)], [0, 1])
   })

@@ -1,4 +1,4 @@
-/** How scripts/join.sh replaces and removes the container of the private network. */
+/** How scripts/join.sh removes the container of the private network. */
 import assert from 'node:assert/strict'
 import { readFileSync, rmSync } from 'node:fs'
 import { assertMentions } from '../mentions.ts'
@@ -10,7 +10,7 @@ describe('scripts/join.sh on a host of the private network', () => {
   const file = `${settings}COMPOSE_FILE=compose.yml:network.yml\n`
   const running = `"ps -aq"*service=network*) [[ -e $0.removed ]] || echo n1 ;; *"State.Running}} n1") echo true ;;
     *Config.Cmd*) echo -mtu=1400 consul://agent ;; *Config.Env*n1) printf '%s\\n' PATH=/bin NETWORK_PROJECTS=blog ;;
-    *"{{.Image}} n1") echo former ;; "rm -v n1") touch $0.removed ;;`
+    "rm -v n1") touch $0.removed ;;`
   /** @returns also the calls that run, stop or start the network's program, each as one word */
   const run = (words: string, answers: string, more = '') => {
     const log = host.path('calls')
@@ -18,30 +18,15 @@ describe('scripts/join.sh on a host of the private network', () => {
     const record = `*) echo "$*" >>${log} ;;&`
     const result = host.run({ file: file + more, words, answers: `${record} ${answers}` })
     const calls = readFileSync(log, 'utf8')
-    const steps = calls.match(/(?<=rollcall\/network )(guard|remove)|^stop(?= n1)|(?<=compose )up/gm)
+    const steps = calls.match(/(?<=rollcall\/network )remove|^stop(?= n1)|(?<=compose )up/gm)
     return { ...result, calls, steps }
   }
 
-  it('blocks the ranges of the running container before Compose replaces it', () => {
-    const { code, output, calls, steps } = run('', running)
-    assert.deepEqual([code, steps], [0, ['guard', 'up']], output)
-    assert.match(calls, /-e NETWORK_PROJECTS=blog .*rollcall\/network guard -mtu=1400 consul:\/\/agent$/m)
-  })
-
-  it('warns if that fails, unless the image is too old to know the command', () => {
-    const failing = (usage: string) =>
-      run('', `*" guard "*) echo REASON; exit 1 ;; *-help) echo ${usage} ;; ${running}`)
-    const [current, old] = [failing('guard remove'), failing('remove')]
-    assert.deepEqual([current.code, old.code], [0, 0], current.output + old.output)
-    matchSnapshot(linesWith(current.output, 'REASON'))
-    assert.doesNotMatch(old.output, /REASON/)
-  })
-
-  it('--no-network loads the new image, and blocks the ranges before it stops the container', () => {
-    host.program('images.tar.gz', '')
-    const { code, output, calls, steps } = run('--no-network', `*Arch*) echo amd64 ;; ${running}`)
-    assert.deepEqual([code, steps], [0, ['guard', 'stop', 'remove', 'up']], output)
-    assert.match(calls, /^load .* guard /ms)
+  it('--no-network stops the container, and removes the network with the options of that container', () => {
+    const { code, output, calls, steps } = run('--no-network', running)
+    assert.equal(code, 0, output)
+    assert.deepEqual(steps, ['stop', 'remove', 'up'])
+    assert.match(calls, /-e NETWORK_PROJECTS=blog .*rollcall\/network remove -mtu=1400 consul:\/\/agent$/m)
   })
 
   it('--no-network removes the network without its container, and tells the agent once that runs', () => {

@@ -101,14 +101,13 @@ describe('scripts/join.sh reads compose/.env as Compose does', () => {
   })
 
   it('takes a name server of an earlier release out of use once, where it is silent or public', () => {
-    const settingsFrom = (recursor: string, volumes: string, responds: boolean) => {
+    const recursorAfter = (recursor: string, volumes: string, responds: boolean) => {
       const answers = `"volume ls -q"*) echo ${volumes} ;; *dns-answers*) echo ${responds} ;;`
-      const { RECURSOR, FORMER_RECURSOR } = host.run({ file: `${settings}RECURSOR=${recursor}\n`, answers }).values
-      return [RECURSOR, FORMER_RECURSOR]
+      return host.run({ file: `${settings}RECURSOR=${recursor}\n`, answers }).values.RECURSOR
     }
-    assert.deepEqual(settingsFrom('192.0.2.53', 'registry-data', false), ['', '192.0.2.53'])
-    assert.deepEqual(settingsFrom('2001:4860:4860::8888', 'registry-data', true), ['', '2001:4860:4860::8888'])
-    assert.deepEqual(settingsFrom('192.0.2.53', 'registry-data', true), ['192.0.2.53', undefined])
-    assert.deepEqual(settingsFrom('192.0.2.53', 'registry-data host-dns', false), ['192.0.2.53', undefined])
+    assert.equal(recursorAfter('192.0.2.53', 'registry-data', false), '')
+    assert.equal(recursorAfter('2001:4860:4860::8888', 'registry-data', true), '')
+    assert.equal(recursorAfter('192.0.2.53', 'registry-data', true), '192.0.2.53')
+    assert.equal(recursorAfter('192.0.2.53', 'registry-data host-dns', false), '192.0.2.53')
   })
 })

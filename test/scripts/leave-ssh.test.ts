@@ -18,7 +18,7 @@ describe('scripts/leave.sh removes other hosts over SSH', () => {
     mkdirSync(host.path(`${name}'s folder/scripts`), { recursive: true })
     host.program(
       `${name}'s folder/scripts/leave.sh`,
-      `# --yes --purge\necho $HOST leaves "$@" >>"$TMPDIR/calls"; ${more}`,
+      `echo $HOST leaves "$@" >>"$TMPDIR/calls"; ${more}`,
     )
   }
 
@@ -87,7 +87,6 @@ describe('scripts/leave.sh removes other hosts over SSH', () => {
   })
 
   it('but changes no host unless all are ready', () => {
-    install('host3', '# --restore-docker-dns')
     const { code, errors } = leave('--restore-docker-dns user@host3 user@down user@host2 user@host4')
     assert.deepEqual([code, calls()], [1, []])
     assertMentions(linesWith(errors, 'user@down'), 'No route to host')

@@ -223,13 +223,13 @@ describe('scripts/leave.sh', () => {
     matchSnapshot(linesWith(output, 'redis, web'))
   })
 
-  it('shows the warnings about an incomplete removal, by their code or by the wording of 0.5.0', async () => {
-    const warnings = ['any sentence [leave-incomplete]', 'the leader did not confirm that this server may go: timeout']
+  it('shows the warnings about an incomplete removal, by their code', async () => {
+    const warnings = ['any sentence [leave-incomplete]']
     const log = [...warnings, 'another warning'].map((each) => `'    2026/12/21 16:53:26 [WARN] consul: ${each}'`)
     const { code, output } = await leave('', `logs*) printf '%s\\n' ${log.join(' ')} ;;`)
     assert.equal(code, 0, output)
     assert.deepEqual(
-      output.split('\n').filter((line) => /any sentence|did not confirm|another warning/.test(line)),
+      output.split('\n').filter((line) => /any sentence|another warning/.test(line)),
       warnings.map((each) => `leave: ${each}`),
     )
   })
@@ -508,12 +508,12 @@ describe('scripts/leave.sh', () => {
       matchSnapshot(linesWith(output, '10.0.77.17'))
     })
 
-    it('counts the tokens that an older registry keeps', async () => {
+    it('counts the tokens that remain', async () => {
       const { code, output } = await removeHost2(
         forgotten(['agent of host2', 'registrator of host2', 'agent of host1']),
       )
       assert.equal(code, 1, output)
-      matchSnapshot(linesWith(output, 'scripts/upgrade.sh'))
+      matchSnapshot(linesWith(output, 'tokens: 2'))
     })
   })
 

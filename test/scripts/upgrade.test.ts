@@ -99,17 +99,17 @@ describe('scripts/upgrade.sh', () => {
     })
   })
 
-  it('blocks the address ranges once, with the new image, before it replaces the network container', async () => {
+  it('replaces the network container after the agent', async () => {
     host.write('compose/.env', 'NODE_NAME=host1\nDNS_BIND=127.0.0.1\nCOMPOSE_FILE=compose.yml:network.yml')
     host.write('containers/network', 'network-old')
     host.write('tags/network', 'network-new')
-    const events = ['lock host1', 'guard network-new', ...unlockedUpgrade, 'start network-new', 'unlock']
+    const events = ['lock host1', ...unlockedUpgrade, 'start network-new', 'unlock']
     assertOutcome(await host.upgrade(), 0, events)
     assertOutcome(await host.upgrade(), 0, [])
   })
 
   describe('in the tunnel', () => {
-    const replacement = ['lock host1', 'guard network-new', 'await peers', 'start network-new', 'await peers']
+    const replacement = ['lock host1', 'await peers', 'start network-new', 'await peers']
     beforeEach(() => {
       const settings = 'NETWORK_TUNNEL=yes\nCOMPOSE_FILE=compose.yml:network.yml:tunnel.yml'
       host.write('compose/.env', `NODE_NAME=host1\nDNS_BIND=127.0.0.1\n${settings}`)
@@ -143,7 +143,7 @@ describe('scripts/upgrade.sh', () => {
     it('does not wait for peers that were silent before', async () => {
       keepOtherImages()
       host.write('silent-network', 'all')
-      const events = ['lock host1', 'guard network-new', 'await peers', 'await peers', 'start network-new', 'unlock']
+      const events = ['lock host1', 'await peers', 'await peers', 'start network-new', 'unlock']
       assertOutcome(await host.upgrade(), 0, events)
     })
   })

@@ -36,10 +36,6 @@ describe('the options of "registrator network"', () => {
     }
   })
 
-  it('include the action "guard"', () => {
-    assert.deepEqual(parse('guard consul://x'), { ...defaults, action: 'guard' })
-  })
-
   it('override NETWORK_LISTENER_PORT, which may be empty', () => {
     const env = { NETWORK_LISTENER_PORT: '9000' }
     assert.deepEqual(parse('consul://x', env), { ...defaults, listenerPort: 9000 })

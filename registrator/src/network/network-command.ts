@@ -10,12 +10,11 @@ import type { HostEntry } from './host-entries.ts'
 import { defaultListenerPort } from './names/listener-protocol.ts'
 
 export const networkUsage = `Usage: registrator network [options] consul://HOST:PORT
-       registrator network guard|remove|key|prepare|await-peers [options] consul://HOST:PORT
+       registrator network remove|key|prepare|await-peers [options] consul://HOST:PORT
 
 Connects the Docker network "rollcall" on this host to the same network on all other hosts, through WireGuard tunnels.
 Run it in the host network, with the NET_ADMIN capability and access to the Docker socket.
-"guard" only adds the routes that block the network's addresses while the tunnel is down. Run it before you replace release 0.5.0 or earlier.
-"remove" deletes everything that this command has created. It keeps those routes while other containers are running.
+"remove" deletes everything that this command has created. While other containers are running, it keeps the routes that block the network's addresses.
 "key" prints this host's public key, and creates the key if needed.
 "prepare" reads this host's name and first peers as JSON from standard input, creates the Docker network, and prints this host's tunnel address.
 "await-peers" waits until a peer answers through the tunnel, and prints the tunnel addresses that answered.
@@ -48,7 +47,7 @@ const flagTable = [
   ...Object.entries(flags).map(([name, value]) => ({ name, value })),
 ]
 
-const actions = ['guard', 'remove', 'key', 'prepare', 'await-peers'] as const
+const actions = ['remove', 'key', 'prepare', 'await-peers'] as const
 
 export interface NetworkOptions {
   action: 'run' | (typeof actions)[number]

@@ -266,13 +266,13 @@ describe('a host of the private network whose registry is away', () => {
     assert.deepEqual([...new Set(reports)], ['vps=down=203.0.113.10', 'warning'])
   })
 
-  it('adds only the routes for "guard", and saves them for the next boot', async () => {
+  it('blocks the addresses of the saved hosts first, and saves the routes for the next boot', async () => {
     const files: Record<string, string> = saved()
     const { network, commands, state } = lonelyHost(files, true)
     Object.assign(state, { routes: routesOf('10.0.0.0/8 tun0'), unreachable: [subnet('10.210.1.0/24')] })
-    await network.guard()
+    await network.restore()
     const routes = [1, 2].map((each) => `route replace unreachable 10.210.${each}.0/24 metric 4210`)
-    assert.deepEqual(commands, ['ip -batch -', routes[1]])
+    assert.deepEqual(commands.slice(0, 2), ['ip -batch -', routes[1]])
     assert.equal(files['/key.routes'], `${routes.join('\n')}\n`)
   })
 

@@ -84,14 +84,9 @@ export class PrivateNetwork {
     return this.#hosts
   }
 
-  /** Blocks the network's addresses outside the tunnel. Also reads the saved hosts. */
-  async guard(): Promise<void> {
-    await this.#reconciler.guard(await this.load())
-  }
-
   /** Connects to the saved hosts: the registry may start later, or have no leader yet. */
   async restore(): Promise<void> {
-    await this.guard()
+    await this.#reconciler.guard(await this.load())
     await this.#reconcile()
     await this.#ensureTunnelAddress()
   }

@@ -1,4 +1,4 @@
-/** The file with the hosts' catalog entries, from which this host connects at boot. Older releases read the same file. */
+/** The file with the hosts' catalog entries, from which this host connects at boot. After a rollback, 0.9.0 reads the same file. */
 import type { CatalogServiceShape } from 'registry/client'
 import type { NetworkContext } from './context.ts'
 import { readHostEntries } from './host-entries.ts'

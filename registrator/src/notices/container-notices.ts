@@ -75,7 +75,7 @@ export class ContainerNotices {
   }
 }
 
-/** Consul and agents of former releases know no notices. */
+/** Consul knows no notices. */
 function unlessUnknown(error: unknown): never[] {
   if (error instanceof UnexpectedAnswer && error.status === 404) return []
   throw error

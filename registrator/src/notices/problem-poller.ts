@@ -37,7 +37,7 @@ export class ProblemPoller {
       if (this.#agentHasNotices) await report(notices)
       this.#agentHasNotices = notices.length > 0
     } catch (error) {
-      // Consul and older agents accept no notices, and a token may lack the permission. The next poll retries other failures.
+      // Consul accepts no notices, and a token may lack the permission. The next poll retries other failures.
       if ([403, 404].includes((error as { status?: number }).status ?? 0)) this.#agentHasNotices = false
     }
     // A condition without a grace period is a setting of the host, which may last for years.

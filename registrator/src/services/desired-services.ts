@@ -290,9 +290,7 @@ function serviceOf(
   const { meta, withheld } = serviceMeta({ metadata, attributes, marks }, rules, warn)
   if (withheld.length > 0 && rules.naming !== 'project') {
     const variables = withheld.map((key) => rules.prefix + key.toUpperCase()).join(', ')
-    warn(
-      `these variables look like secrets and are not published: ${variables}. Earlier releases published them; see docs/guides/upgrade.md`,
-    )
+    warn(`these variables look like secrets and are not published: ${variables}`)
   }
   const service = {
     ID: id,

@@ -42,7 +42,7 @@ export class NameLookup {
       }
     } catch (error) {
       if (!(error instanceof UnexpectedAnswer && error.status === 404)) throw error
-      // Consul, or an agent of a former release.
+      // Consul has no such endpoint.
       this.scheme = 'image'
       this.hasDefaultChecks = false
     }

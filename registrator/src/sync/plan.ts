@@ -6,10 +6,10 @@
 import type { AgentServiceShape, CheckRegistration, CheckShape } from 'registry/client'
 import { containerPhase, defaultCheckId, dockerCheckId } from 'registry/container-marks'
 import { privateNetworkTag } from 'registry/model'
+import { comparedTags } from '../migrations/address-tag.ts'
 import { type Desired, type DesiredService, heartbeatId } from '../services/desired-services.ts'
 import { type DockerCheckResult, dockerCheckRegistration, unconfirmed } from '../services/docker-check.ts'
 import { containerIdOf, hasNoOwner, isOfOtherEngine, isOwned, type Owner } from '../services/owner.ts'
-import { isAddressTag } from '../services/traefik-labels.ts'
 
 export type Step =
   | { kind: 'register'; service: DesiredService; reason: string }
@@ -143,11 +143,6 @@ function difference(
   const wanted = compared.map(({ CheckID = '' }) => CheckID)
   const renamed = compared.some(({ CheckID = '', Name }) => Name !== undefined && checks[CheckID]?.Name !== Name)
   return renamed || !sameSet(present, wanted) ? 'its checks differ' : undefined
-}
-
-/** A service of an earlier release lacks the address tag. Registering the service again for that tag would end its maintenance. */
-function comparedTags(tags: readonly string[] | null | undefined): string[] {
-  return (tags ?? []).filter((tag) => !isAddressTag(tag))
 }
 
 function isAdopted(service: AgentServiceShape, { adopt, owner }: PlanOptions): boolean {

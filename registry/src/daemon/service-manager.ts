@@ -24,9 +24,9 @@ $ENV{ROLLCALL_NOTIFY} = "$$:" . ($open ? fileno(SERVICE_MANAGER) : "");
 delete $ENV{PERL_BADLANG};
 exec { $program } @words or die "$program: $!\\n";`
 
-/** Replaces this process by the same program with the same arguments. Returns only where Node cannot do that. */
+/** Replaces this process by the same program with the same arguments. */
 export function startAgain(): void {
-  process.execve?.(process.execPath, ownWords(), process.env)
+  process.execve!(process.execPath, ownWords(), process.env)
 }
 
 /** The words that start this program as it was started. In a single executable Node puts its path where the script would be. */
@@ -47,7 +47,7 @@ export function openNotifySocket(): void {
   }
   // Perl would complain about a locale that is not installed.
   const environment = { ...process.env, PERL_BADLANG: '0' }
-  process.execve?.(perl, [perl, '-e', openSocket, address, process.execPath, ...ownWords()], environment)
+  process.execve!(perl, [perl, '-e', openSocket, address, process.execPath, ...ownWords()], environment)
 }
 
 export class ServiceManager {

@@ -1,4 +1,4 @@
-/** Questions to this host's agent, which may be of any release, and probes of the network. */
+/** Questions to this host's agent, and probes of the network. */
 import { closeSync, openSync } from 'node:fs'
 import { type Command, docker } from '../lib/command.ts'
 import type { Probe, ProbeAnswer, ProbeArguments } from '../lib/probes.ts'
@@ -50,7 +50,7 @@ export function savedState(agent: string): { cluster: string; hasLeft: boolean }
   return { cluster: /"cluster": *"([^"]*)"/.exec(archive)?.[1] ?? '', hasLeft: /"left": *true/.test(archive) }
 }
 
-/** @returns false if the agent is too old for `registry what-if` */
+/** @returns false if the agent cannot tell, such as with a token that hides some services */
 export async function sayWhatIf(
   agent: string,
   host: string,

@@ -25,7 +25,7 @@ const networkPort = 8655
 export const hasStandby = (): boolean => docker`inspect ${standbyContainer}`.succeeds()
 
 /**
- * @param images the first image that has the command is used; release 0.1.0 lacks it
+ * @param images tried in turn, because the new image may be faulty
  * @param rollbackImage saved in a label, for the next run after an interruption
  * @returns the reason for a failure, after which containers still ask the agent
  */
@@ -104,8 +104,7 @@ async function startStandby(
       --volumes-from ${agent}:ro --read-only --tmpfs /tmp --cap-drop ALL --security-opt no-new-privileges:true --no-healthcheck
       --log-driver json-file --entrypoint /usr/local/bin/registry ${image} dns-standby ${flags}`.run()
     for (; ok && isRunning(standbyContainer) && elapsed() < 120; await pause(0.3))
-      // Images up to 0.5.0 print no code.
-      if (/\[dns-ready\]|^answers DNS/m.test(log.text())) return undefined
+      if (log.text().includes('[dns-ready]')) return undefined
     failure = ok ? (linesOf(log.run().all)[0] ?? '') : lastLine(all)
   }
   return failure

@@ -2,7 +2,7 @@
 import { readdirSync } from 'node:fs'
 import { command, onTerminal, showErrors } from '../lib/command.ts'
 import { shellQuoted } from '../lib/text.ts'
-import { inspectImage } from './engine.ts'
+import { imageId } from './engine.ts'
 import { kindOf, permits, prepareFolder, textOf, writeUserFile } from './files.ts'
 import type { Installation } from './installation.ts'
 import { say, sayDetail } from './terminal.ts'
@@ -22,8 +22,7 @@ function pluginHomes(): string[] {
 
 /** A failure is only a warning. */
 export async function installPlugin({ root }: Installation): Promise<void> {
-  // An image of an older release has no plugin.
-  const image = inspectImage('rollcall/registrator', '{{if index .Config.Labels "rollcall.plugin"}}{{.Id}}{{end}}')
+  const image = imageId('rollcall/registrator')
   if (!image.startsWith('sha256:')) return
   const home = pluginHomes().find((each) => prepareFolder(`${each}/cli-plugins`) && permits(each, 'W_OK'))
   if (home === undefined)
@@ -58,11 +57,9 @@ export const installedPlugins = (): string[] =>
     .flat()
 
 export function removePlugin(): void {
-  // With either variable, an older plugin would leave the removed context selected.
-  const env = { DOCKER_HOST: undefined, DOCKER_CONTEXT: undefined }
   for (const path of installedPlugins()) {
     if (kindOf(path) === 'file' && permits(path, 'W_OK'))
-      command`${path} disconnect`.run({ ...onTerminal, input: undefined, env })
+      command`${path} disconnect`.run({ ...onTerminal, input: undefined })
     if (!command`rm -rf ${path}`.succeeds())
       say(`you do not have permission to remove the Docker plugin; run as root: rm -r ${shellQuoted(path)}`)
   }

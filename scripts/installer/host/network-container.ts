@@ -2,7 +2,7 @@
 import { type Command, command, docker, type Outcome, when } from '../lib/command.ts'
 import { wordsOf } from '../lib/text.ts'
 import { within } from '../lib/waiting.ts'
-import { environmentOf, imageId, inspect, inspectImage, showLog } from './engine.ts'
+import { environmentOf, hasImage, inspect, showLog } from './engine.ts'
 import type { Installation } from './installation.ts'
 import { say } from './terminal.ts'
 
@@ -35,18 +35,6 @@ export function networkCommand(host: Installation, args: string[], options: stri
     --security-opt label=disable -v /run:/host/run -e XTABLES_LOCKFILE=/host/run/xtables.lock ${options} rollcall/network ${args} ${flags}`
 }
 
-/** Blocks the network's addresses before its container is replaced. Releases up to 0.5.0 block nothing, so packets would leave unencrypted. */
-export async function guardNetwork(host: Installation): Promise<void> {
-  const container = host.container('network')
-  if (container ? inspect(container, '{{.Image}}') === imageId('rollcall/network') : !hasTunnel()) return
-  const outcome = await networkCommand(host, ['guard']).start()
-  // A rollback may return to an image without this command.
-  if (!outcome.ok && docker`run --rm --network none rollcall/network -help`.text().includes('guard'))
-    say(
-      `warning: could not block the addresses of the private network, so traffic of containers might leave this host unencrypted while the tunnel is down: ${reasonOf(outcome)}`,
-    )
-}
-
 /** Whether containers can be started in the private network. */
 export async function awaitNetwork(host: Installation): Promise<boolean> {
   if (
@@ -70,9 +58,10 @@ export const recoveryCommand = (host: Installation, action: string, ...args: str
   docker`run --rm --network none --userns host --security-opt label=disable -v /:/host --entrypoint node rollcall/network
     /usr/local/lib/rollcall/recovery.mjs ${action} ${socketOf(host)} ${args}`
 
-/** Gives the container that makes and receives backups the current image. An older image cannot run that container, which then stays as it is. */
+/** Gives the container that makes and receives backups the current image. */
 export async function updateRecovery(host: Installation): Promise<void> {
-  if (!inspectImage('rollcall/network', '{{index .Config.Labels "rollcall.recovery"}}')) return
+  // Docker would pull a missing image.
+  if (!hasImage('rollcall/network')) return
   const { ok, all } = await recoveryCommand(host, 'update').start()
   if (!ok)
     say(

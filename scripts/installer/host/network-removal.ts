@@ -7,7 +7,6 @@ import { hasImage, removeContainer } from './engine.ts'
 import { traefikContainer } from './entry-containers.ts'
 import type { Installation } from './installation.ts'
 import {
-  guardNetwork,
   hasDockerNetwork,
   hasRecovery,
   hasTunnel,
@@ -73,7 +72,6 @@ export function sayNetworkGuests(host: Installation): boolean {
 }
 
 async function removeNetwork(host: Installation, container: string, agent: 'running' | 'down'): Promise<string> {
-  await guardNetwork(host)
   // The running container would create everything again.
   if (container) docker`stop ${container}`.must()
   docker`network disconnect rollcall ${traefikContainer}`.run()
@@ -94,7 +92,7 @@ async function removeNetwork(host: Installation, container: string, agent: 'runn
 async function removeRecovery(host: Installation): Promise<void> {
   // A stop thaws the containers of a running backup.
   if (docker`stop rollcall-recovery`.run(showErrors).ok) docker`rm rollcall-recovery`.must()
-  // An older image lacks this command, and keeps no copies. Docker would pull a missing image.
+  // Docker would pull a missing image.
   if (hasImage('rollcall/network')) await recoveryCommand(host, 'clean', hostname()).start()
   const placeholders =
     docker`ps -aq --filter name=^/?rollcall-standby- --filter name=^/?rollcall-job- --filter label=rollcall.settings`.lines()

@@ -84,8 +84,7 @@ const lastRefusal = (agent: string): string =>
   )?.[1] ?? ''
 
 function isRefused({ joinIp }: JoinPlan, reason: string, isFinal: boolean): boolean {
-  // Agents up to 0.5.0 send no code.
-  const isNameTaken = /\[name-taken | is taken/.test(reason)
+  const isNameTaken = reason.includes('[name-taken ')
   const isSecured = reason.includes('encryption is not configured')
   if (isFinal && isNameTaken)
     fail(`the cluster rejected this host: ${reason}. Choose another name with scripts/join.sh --name NAME`)

@@ -4,17 +4,16 @@
  */
 import { checkReleases } from '../host/cluster-releases.ts'
 import { installPlugin } from '../host/docker-plugin.ts'
-import { hasImage, isRunning } from '../host/engine.ts'
+import { isRunning } from '../host/engine.ts'
 import { installCommands } from '../host/host-commands.ts'
-import { provideImages } from '../host/images.ts'
 import type { Installation } from '../host/installation.ts'
-import { dropSavedRecursor } from '../host/name-servers.ts'
-import { guardNetwork, networkCommand, reasonOf } from '../host/network-container.ts'
+import { networkCommand, reasonOf } from '../host/network-container.ts'
 import { endNetwork, sayKeptEntry } from '../host/network-removal.ts'
 import { installUnits } from '../host/systemd-units.ts'
 import { isForPlugin } from '../host/terminal.ts'
 import { entryHostsMax, movesAddress } from '../lib/entry-settings.ts'
 import { featuresOf } from '../lib/env-file.ts'
+import { dropSavedRecursor } from '../migrations/saved-recursor.ts'
 import { setUpContainerDns } from './container-dns.ts'
 import { provideNeededImages, startProject, upgradeIfOutdated } from './containers.ts'
 import type { Decisions } from './decisions.ts'
@@ -67,8 +66,6 @@ export async function runPhases(decisions: Decisions, phase: RunPhase): Promise<
 /** @returns whether the catalog still has this host's entry */
 async function removeNetwork(host: Installation): Promise<boolean> {
   const { hasNetwork } = featuresOf(host.setting('COMPOSE_FILE'))
-  // Only a current image blocks the addresses that running containers remember.
-  if (hasNetwork && hasImage('rollcall/network')) await provideImages(host, ['network'])
   return (await endNetwork(host, isRunning(host.agent) ? 'running' : 'down', hasNetwork)) !== ''
 }
 
@@ -109,7 +106,6 @@ async function start(plan: JoinPlan, consent: SecurityConsent, phase: RunPhase):
   await phase("Upgrade Rollcall's containers if they are outdated", async () => {
     await upgradeIfOutdated(plan, options.isConfirmed || consent !== 'not-needed')
     await dropSavedRecursor(host)
-    if (host.hasNetwork) await guardNetwork(host)
   })
   const token = isSecured(plan)
     ? await phase('Start the agent as a member of a secured cluster', () => startSecuredAgent(plan, consent))

@@ -19,10 +19,12 @@ import type { Installation } from '../host/installation.ts'
 import { awaitNetwork } from '../host/network-container.ts'
 import { patiently, say } from '../host/terminal.ts'
 import { urlHost } from '../lib/addresses.ts'
+import { certificateFile } from '../lib/certificate-file.ts'
 import { type Command, command, docker, when } from '../lib/command.ts'
 import { fail } from '../lib/errors.ts'
 import { lastLine, wordsOf } from '../lib/text.ts'
 import { pause, stopwatch } from '../lib/waiting.ts'
+import { separateCertificates } from '../migrations/certificates.ts'
 import { awaitHook, holdProviderAddress, saveEntryFiles, startCompanion, startFloatingAddress } from './entry-point.ts'
 import { type EntryPlan, hasOwnRoutes } from './entry-settings.ts'
 
@@ -132,20 +134,10 @@ export function flagsOf(
   return [...flags, ...wordsOf(host.setting('TRAEFIK_OPTIONS'))]
 }
 
-/** With one file for all ACME servers, Traefik would keep the certificates of a staging server. */
-function certificateFile(url: string): string {
-  const server = URL.parse(url)?.hostname
-  return !server || server === 'acme-v02.api.letsencrypt.org' ? '/acme/acme.json' : `/acme/acme-${server}.json`
-}
-
-/** Releases up to 0.7.0 store the certificates of any server in the default file. Its account names the server. */
 function prepareCertificateVolume({ project }: Installation): void {
-  docker`volume create --label com.docker.compose.project=${project} --label com.docker.compose.volume=traefik-acme ${project}_traefik-acme`.must()
-  const inVolume = docker`run --rm --network none --user 0 --no-healthcheck -v ${project}_traefik-acme:/acme --entrypoint env rollcall/registrator`
-  const file = certificateFile(
-    command`${inVolume} grep -o '"uri": *"[^"]*"' ${certificateFile('')}`.text().split('"')[3] ?? '',
-  )
-  if (file !== certificateFile('')) command`${inVolume} mv --backup ${certificateFile('')} ${file}`.must()
+  const volume = `${project}_traefik-acme`
+  docker`volume create --label com.docker.compose.project=${project} --label com.docker.compose.volume=traefik-acme ${volume}`.must()
+  separateCertificates(volume)
 }
 
 async function replaceIfChanged(host: Installation, entry: EntryPlan, image: string, args: Command): Promise<void> {

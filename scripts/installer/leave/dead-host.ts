@@ -71,18 +71,9 @@ async function removeMember(ask: Ask, name: string): Promise<void> {
     return removal?.state === 'removed'
   })
   if (await patiently(`waiting for ${name} to be removed`, isRemoved)) return
-  if (removal?.state === 'has-tokens')
-    fail(
-      `${name} was removed, but its ${removal.tokens} tokens were not, because the agent on this host is too old. Run scripts/upgrade.sh, then run this script again`,
-    )
-  const {
-    status,
-    serverId = '-',
-    inCatalog,
-  } = removal?.state === 'incomplete'
-    ? removal.traces
-    : { status: 'unknown', serverId: 'unknown', inCatalog: 'unknown' }
-  fail(
-    `${name} has not been removed completely (member status: ${status}, server ID: ${serverId}, in the catalog: ${inCatalog}). Run this script again`,
-  )
+  const traces = removal?.state === 'incomplete' ? removal.traces : undefined
+  const details = traces
+    ? `member status: ${traces.status}, server ID: ${traces.serverId ?? '-'}, in the catalog: ${traces.inCatalog}, tokens: ${traces.tokens}`
+    : 'the agent is not responding'
+  fail(`${name} has not been removed completely (${details}). Run this script again`)
 }

@@ -148,10 +148,9 @@ export function sayWhatStays(host: Installation, purges: boolean): void {
       `kept the images that other containers still use${users && ` (${users})`}. To delete the images after you remove those containers: docker image rm ${images}`,
     )
   } else if (images) say(`kept Rollcall's images. To delete them: docker image rm ${images}`)
-  // Releases up to 0.8.0 were built on Node.js 24.
-  for (const base of ['node:24-bookworm-slim', 'node:26-bookworm-slim'])
-    if (purges && host.hasSources && docker`images -q ${base}`.text())
-      say(`kept the base image, because other images might use it. To delete it: docker image rm ${base}`)
+  const base = 'node:26-bookworm-slim'
+  if (purges && host.hasSources && docker`images -q ${base}`.text())
+    say(`kept the base image, because other images might use it. To delete it: docker image rm ${base}`)
   if (purges && host.setting('TRAEFIK') === 'yes')
     say(
       `kept Traefik's image, because other containers might use it. To delete it: docker image rm ${host.setting('TRAEFIK_IMAGE') || 'traefik:v3'}`,

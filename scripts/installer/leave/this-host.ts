@@ -120,7 +120,7 @@ async function tokenForLeaving(agent: string): Promise<string> {
   for (const token of ['', process.env.CONSUL_HTTP_TOKEN ?? ''])
     if ((await askCluster(agent, 'may', request, token)) !== false) return token
   fail(
-    'the agent on this host is an older version, whose own token does not have permission to leave the cluster; use a token with agent:write, such as the management token: CONSUL_HTTP_TOKEN=… scripts/leave.sh',
+    'the token of the agent on this host does not have permission to leave the cluster; use a token with agent:write, such as the management token: CONSUL_HTTP_TOKEN=… scripts/leave.sh',
   )
 }
 
@@ -200,10 +200,8 @@ async function leaveCluster(agent: string, token: string): Promise<void> {
     fail(
       `the agent is still running after ${timeout} s; check docker logs ${agent}, then run this script again to continue`,
     )
-  // Images up to 0.5.0 log no code.
-  const warning = /\[leave-incomplete\]|the leader did not confirm |the tokens of this host stay/
   for (const line of linesOf(docker`logs --since ${since} ${agent}`.run().all))
-    if (warning.test(line)) say(line.replace(/^.*\[WARN\] +[a-z.]+: /, ''))
+    if (line.includes('[leave-incomplete]')) say(line.replace(/^.*\[WARN\] +[a-z.]+: /, ''))
 }
 
 async function removeContainers(host: Installation): Promise<void> {

@@ -10,7 +10,7 @@ export interface Questions {
   'has-leader'(args: NoArguments): boolean
   /** All hosts that the agent knows, also failed and non-voting hosts. Needs no leader. */
   members(args: NoArguments): ClusterMember[]
-  /** Whether the token permits the request. Agents that cannot tell say true. A token that the agent rejects is false only if `isStrict`. */
+  /** Whether the token permits the request. True if the agent cannot tell. A token that the agent rejects is false only if `isStrict`. */
   may(args: { method: 'PUT' | 'DELETE'; path: string; isStrict: boolean }): boolean
   /** The names of the services that have an instance on the agent's host. */
   services(args: NoArguments): string[]
@@ -145,6 +145,4 @@ export interface Traces {
 export type FoundHost =
   { state: 'alive' } | { state: 'dead'; serverId?: string | undefined } | { state: 'unknown'; members: string[] }
 
-/** Older agents remove everything except the tokens. */
-export type Removal =
-  { state: 'removed' } | { state: 'has-tokens'; tokens: number } | { state: 'incomplete'; traces: Traces }
+export type Removal = { state: 'removed' } | { state: 'incomplete'; traces: Traces }

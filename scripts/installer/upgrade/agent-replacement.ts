@@ -4,11 +4,11 @@ import { beginStandby, endStandby, standbyContainer } from '../host/dns-standby.
 import { environmentOf, hasImage, inspect, isRunning, keepsRestarting, showLog } from '../host/engine.ts'
 import type { Installation } from '../host/installation.ts'
 import { correctOwnJoinIp } from '../host/join-ip.ts'
-import { dropSavedRecursor } from '../host/name-servers.ts'
 import { patiently, say } from '../host/terminal.ts'
 import { fail } from '../lib/errors.ts'
 import type { HealthGoal } from '../lib/questions.ts'
 import { within } from '../lib/waiting.ts'
+import { dropSavedRecursor } from '../migrations/saved-recursor.ts'
 import { type Builds, wayBack } from './builds.ts'
 
 export async function replaceAgent(host: Installation, builds: Builds, newImage: string): Promise<void> {

@@ -8,7 +8,7 @@ import { fail } from '../lib/errors.ts'
 export const wayBack =
   'To return to the previous release, check it out or unpack its archive, then run its scripts/join.sh'
 
-/** A version such as "0.2.0 (1a2b3c4)", with the commit if the image knows it. */
+/** A version such as "1.2.3 (1a2b3c4)", with the commit if the image knows it. */
 export const buildOf = (image: string): string =>
   inspectImage(
     image,

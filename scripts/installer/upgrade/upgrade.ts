@@ -6,7 +6,7 @@ import { installPlugin } from '../host/docker-plugin.ts'
 import { checkRequirements, imageId, inspect, isRunning, requireDocker } from '../host/engine.ts'
 import { provideImages } from '../host/images.ts'
 import { Installation } from '../host/installation.ts'
-import { guardNetwork, hasRecovery, updateRecovery } from '../host/network-container.ts'
+import { hasRecovery, updateRecovery } from '../host/network-container.ts'
 import { installUnits } from '../host/systemd-units.ts'
 import { applyPhases, ask, isForPlugin, say, sayDetail } from '../host/terminal.ts'
 import { docker } from '../lib/command.ts'
@@ -101,7 +101,6 @@ const phasesOf = (
   [
     phase('Wait until the cluster can tolerate the restart of this server', () => turn?.take(), turn !== undefined),
     phase('Select the previous images', () => builds.tagWanted(), builds.rollsBack),
-    phase('Block the addresses of the private network outside its tunnel', () => guardNetwork(host), host.hasNetwork),
     phase('Replace the network container', () => replaceTunnel(host, builds), replacesTunnel),
     phase(
       'Replace the agent, while a standby server answers DNS queries',

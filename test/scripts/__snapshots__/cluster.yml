@@ -11,10 +11,8 @@ the decisions of the installer counts the quorum that remains without a server:
     - "nvx: host1 is not a voter, so the quorum does not change"
     - "vnn: host1 is the only voter, so all writes would fail on host2, host3. To keep the cluster, first run scripts/join.sh --vote on another host"
     - "vvvn: 2 of 3 voters will remain. The cluster will not tolerate a failure: writes will fail while a server is down"
-the decisions of the installer moves a host into the tunnel only at level 9, with all hosts in the private network:
-  - - the tunnel requires data format level 9, but the cluster is at level 8. Upgrade b with scripts/join.sh, then run "registry operator levels -raise"
-    - the tunnel requires data format level 9, but the cluster is at level 8. Run "registry operator levels -raise"
-    - all hosts must be in the private network. Run scripts/join.sh --network on c, d
+the decisions of the installer moves a host into the tunnel only with all hosts in the private network:
+  - all hosts must be in the private network. Run scripts/join.sh --network on c, d
 the decisions of the installer lets a host give up its vote only if the other voters have a quorum:
   - - "v: host1 is the only voter. Run scripts/join.sh --vote on another host first"
     - "vn: host1 is the only voter. Run scripts/join.sh --vote on another host first"
@@ -24,11 +22,11 @@ the decisions of the installer lets a host give up its vote only if the other vo
     - "vvv: host1 will give up its vote. Remaining voters: host2, host3"
     - "nv: "
 the decisions of the installer waits until a non-voting server is healthy and has no vote:
-  - host1 is not a non-voting server yet, because it still has a vote. Check that the other voters are healthy, and that the leader does not run an older release
+  - host1 is not a non-voting server yet, because it still has a vote. Check that the other voters are healthy
 the decisions of the installer says why a host has no vote:
   - |-
     host2 has no vote yet, because a new server must first stay healthy for 10s
     host3 has no vote yet, because it has not caught up with the leader, or responds too slowly
-    host4 has no vote yet, because the leader has not added it as a server. Check that the leader can reach it on TCP port 8300, and that it does not run an older release
+    host4 has no vote yet, because the leader has not added it as a server. Check that the leader can reach it on TCP port 8300
 a program of the installer ends the script and shows the error if the program crashes:
   - "refused: scripts/host/cluster.ts crashed; this is a bug, so please report it and include this output:"

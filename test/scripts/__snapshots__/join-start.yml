@@ -53,7 +53,7 @@ scripts/join.sh starts the containers a host is no member before a leader is kno
     join: warning: this cluster is unsecured, so anyone who can reach 10.0.78.5 can read and change all of its data. Run scripts/join.sh --secure to secure it without downtime
 scripts/join.sh starts the containers a host that the cluster refuses is told why, and what to do:
   - |
-    scripts/join.sh: the cluster rejected this host: Failed to join 10.0.78.9:8301: the name "host1" is taken: 10.0.78.9:8301 has it. Choose another name with scripts/join.sh --name NAME
+    scripts/join.sh: the cluster rejected this host: Failed to join 10.0.78.9:8301: the name "host1" is taken: 10.0.78.9:8301 has it [name-taken 10.0.78.9:8301]. Choose another name with scripts/join.sh --name NAME
 scripts/join.sh starts the containers names a command that fails where nobody thought of it:
   - |
     scripts/join.sh: "docker inspect --format {{.Name}} c1" exited with status 7

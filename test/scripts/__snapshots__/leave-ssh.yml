@@ -8,7 +8,6 @@ scripts/leave.sh removes other hosts over SSH but changes no host unless all are
   - |
     scripts/leave.sh: no host was changed, because some hosts are not ready:
       user@down: No route to host ("ssh user@down" must work for USER on this host)
-      user@host2: the release on that host has no option --restore-docker-dns; upgrade the host with scripts/join.sh, or omit the option
       user@host4: could not find scripts/leave.sh in FOLDER/host4's folder; if Rollcall is installed on that host, log in and run its scripts/leave.sh
 scripts/leave.sh removes other hosts over SSH but not together with a host that is down:
   - |

@@ -78,7 +78,7 @@ scripts/leave.sh refuses another host without a leader:
 scripts/leave.sh refuses another host without the token for it:
   - "scripts/leave.sh: removing a host from a secured cluster requires the management token. Run: CONSUL_HTTP_TOKEN=… scripts/leave.sh host2"
 scripts/leave.sh refuses a leave that its token does not allow:
-  - "scripts/leave.sh: the agent on this host is an older version, whose own token does not have permission to leave the cluster; use a token with agent:write, such as the management token: CONSUL_HTTP_TOKEN=… scripts/leave.sh"
+  - "scripts/leave.sh: the token of the agent on this host does not have permission to leave the cluster; use a token with agent:write, such as the management token: CONSUL_HTTP_TOKEN=… scripts/leave.sh"
 scripts/leave.sh with the secrets of an entry host deletes the copies that join.sh has made, and the settings that need the copies:
   - - "leave:   copies of secrets: compose/entry-hook.env compose/dns-challenge.env"
     - "leave: deleted compose/entry-hook.env, the copy of a secret. If this host becomes an entry host again, pass --entry-hook and --hook-settings to scripts/join.sh"
@@ -103,8 +103,8 @@ scripts/leave.sh after the containers of the private network were removed says t
 scripts/leave.sh with a dead host asks once to remove the vote, and shows the reason of a refusal:
   - - "scripts/leave.sh: cannot remove the vote of host2 at the moment: REASON"
 scripts/leave.sh with a dead host says what the cluster still has of the host:
-  - - "scripts/leave.sh: host2 has not been removed completely (member status: failed, server ID: id2, in the catalog: false). Run this script again"
+  - - "scripts/leave.sh: host2 has not been removed completely (member status: failed, server ID: id2, in the catalog: false, tokens: 0). Run this script again"
 scripts/leave.sh with a dead host replaces the host's address in this host's JOIN_IP:
   - - "leave: wrote compose/.env: JOIN_IP=10.0.77.17, because the previous value (10.0.77.16) had an address of no current member"
-scripts/leave.sh with a dead host counts the tokens that an older registry keeps:
-  - - "scripts/leave.sh: host2 was removed, but its 2 tokens were not, because the agent on this host is too old. Run scripts/upgrade.sh, then run this script again"
+scripts/leave.sh with a dead host counts the tokens that remain:
+  - - "scripts/leave.sh: host2 has not been removed completely (member status: none, server ID: -, in the catalog: false, tokens: 2). Run this script again"

@@ -39,7 +39,7 @@ describe('conntrack entries', () => {
     assert.deepEqual(inputOf(next, 'conntrack'), entriesOf('172.20.0.2', '10.212.2.2'))
   })
 
-  it('of UDP are deleted for a sender that an earlier release led into another network', async () => {
+  it('of UDP are deleted for a sender that the previous rules led into another network', async () => {
     const clients = host([inspected('blog', 'web', { blog_front: '172.24.0.2' })], {}, 2)
     await clients.apply()
     const server = host([inspected('blog', 'app', { blog_back: '172.20.0.2', blog_front: '172.21.0.2' })])

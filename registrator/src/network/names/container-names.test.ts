@@ -176,7 +176,7 @@ describe('the first query of a container', () => {
     assert.equal(far.names.isInSync(digests[0]?.digest ?? assert.fail()), false)
   })
 
-  it('asks only living hosts of its project, once, and does not wait for a host of an older release', async () => {
+  it('asks only living hosts of its project, once, and does not wait for a host that does not reply', async () => {
     const { apply, answer, world } = host([web])
     const asked: string[] = []
     Object.assign(world, {

@@ -8,7 +8,7 @@ import { defaultListenerPort, lookupPrefix, syncPrefix } from './listener-protoc
 /** Before it answers a lookup, a host applies the latest events of its Docker. */
 const replyTimeouts = { sync: 1_000, lookup: 1_800 }
 
-/** Whether the host has the same digest. Undefined if the host does not reply, as releases up to 0.5.0 do not. */
+/** Whether the host has the same digest. Undefined if the host does not reply. */
 export async function isPeerInSync(address: string, digest: string): Promise<boolean | undefined> {
   const reply = await exchange(address, syncPrefix + digest, replyTimeouts.sync)
   return reply === undefined ? undefined : reply === 'yes'

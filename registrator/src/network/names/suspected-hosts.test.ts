@@ -44,7 +44,6 @@ describe('the suspected hosts', () => {
   })
 
   for (const [title, failure, pause] of [
-    ['an older agent', () => new Response('', { status: 404 }), 10_000],
     ['a refused token', () => new Response('ACL not found', { status: 403 }), 10_000],
     ['an unreachable agent', () => new Error('connect ECONNREFUSED'), 1_000],
     ['a response without an index', () => Response.json([]), 1_000],

@@ -17,7 +17,7 @@ const suspicionWait: Millis = 2_000
 /** Without a wait time, the client's timeout would end the query, and a suspicion could begin during the following pause. */
 const idleWait: Millis = 60_000
 const unreachableRetry: Millis = 1_000
-/** The pause after an older agent's 404, a refused token, or another error response. */
+/** The pause after a refused token, or another error response. */
 const refusedRetry: Millis = 10_000
 
 export class SuspectedHosts {

@@ -1,6 +1,6 @@
 /**
  * Published ports that follow their service: the label `rollcall.publish` makes these ports answer on every host. The plugin checks
- * the label. Each host announces its containers with such ports in the Meta of its entry, which older releases ignore. Pure.
+ * the label. Each host announces its containers with such ports in the Meta of its entry. Pure.
  */
 import { type Meta, metaCapacity, textAsMeta, textInMeta } from 'registry/meta-text'
 

@@ -3,7 +3,7 @@
  * and repeats it while Docker answers. If the repetitions stop, the cluster shows the containers as unknown.
  */
 import { isDeepStrictEqual } from 'node:util'
-import { type Client, UnexpectedAnswer } from 'registry/client'
+import type { Client } from 'registry/client'
 import { type ReportedContainer, reportLease } from 'registry/container-reports'
 import type { Millis } from 'registry/model'
 import { oneOffServiceOf, serviceOf } from 'registry/project-words'
@@ -110,8 +110,8 @@ export class ContainerReporter {
     if (projects.length === 0 && isDeepStrictEqual(projects, this.#sent?.projects)) return
     if (projects.length > 0) await this.#watch.refresh()
     if (this.#containers === undefined) {
-      const former = await agent.containerReport().catch(unlessUnknown)
-      this.#history.restore(former?.containers ?? [], clock())
+      const former = await agent.containerReport()
+      this.#history.restore(former.containers, clock())
     }
     const now = clock()
     const containers = this.#history.update(this.#watch.containers ?? [], now)
@@ -120,15 +120,10 @@ export class ContainerReporter {
     const sent = this.#sent
     const isDue = sent === undefined || now - sent.at >= repeatInterval
     const isReported = !isDue && isDeepStrictEqual([projects, containers], [sent.projects, sent.containers])
-    if (!isReported) await agent.reportContainers({ projects, containers }).catch(unlessUnknown)
+    if (!isReported) await agent.reportContainers({ projects, containers })
     if ((isDue && notices.length > 0) || !isDeepStrictEqual(notices, sent?.notices))
-      await agent.tellNotices('network-lookups', notices).catch(unlessUnknown)
+      await agent.tellNotices('network-lookups', notices)
     this.#sent = { projects, containers, notices, at: isReported ? sent.at : now }
     this.#failure = ''
   }
-}
-
-/** The agent of an older release has no such endpoint. */
-function unlessUnknown(error: unknown): undefined {
-  if (!(error instanceof UnexpectedAnswer && error.status === 404)) throw error
 }

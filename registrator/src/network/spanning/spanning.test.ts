@@ -80,7 +80,7 @@ describe('the routes of networks that span hosts', () => {
     assert.doesNotMatch(`${commands.find(({ program }) => program === 'wg')?.args}`, /10\.216\./)
   })
 
-  it('are removed when the other host has no part, or runs an older release', async () => {
+  it('are removed when the other host has no part, or announces no networks', async () => {
     const { applyOne } = await pair()
     const route = { subnet: subnet('10.216.0.128/25'), device: 'rollcall', source: '10.216.0.1' }
     const { commands } = await applyOne([entry(2)], { routes: [...routes, route] })

@@ -1,8 +1,9 @@
 /**
- * The file with the table of peers, from which this host connects at boot. Release 0.6.0 writes the same fields without `Format`, and
- * ignores that field. A damaged file never stops the process: the valid rows may still lead to the cluster, which has the whole table.
+ * The file with the table of peers, from which this host connects at boot. A damaged file never stops the process:
+ * the valid rows may still lead to the cluster, which has the whole table.
  */
 import type { DeviceShape, TunnelHostShape } from 'registry/network-peers'
+import { migratePeerFile } from '../../migrations/peer-file.ts'
 import type { NetworkContext } from '../context.ts'
 import { emptyTable, isDevice, type PeerTable, rowFault } from './peer-table.ts'
 
@@ -30,7 +31,7 @@ export async function loadPeerTable({ tools, log, privateKeyFile }: NetworkConte
 export function readPeerTable(text: string, warn: (reason: string) => void = () => {}): PeerTable {
   let stored: Record<string, unknown>
   try {
-    stored = { Format: format, ...JSON.parse(text) }
+    stored = migratePeerFile(JSON.parse(text))
   } catch {
     warn('the file is not valid JSON')
     return emptyTable

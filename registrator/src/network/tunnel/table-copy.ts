@@ -1,6 +1,6 @@
 /** Keeps this host's copy of the table of peers (`peer-table.ts`) up to date and saved, and this host's row in the cluster's table. */
 import { isDeepStrictEqual } from 'node:util'
-import { nextIndex, type ReadResult, UnexpectedAnswer } from 'registry/client'
+import { nextIndex, type ReadResult } from 'registry/client'
 import type { Millis } from 'registry/model'
 import type { NetworkPeersShape, TunnelHostShape } from 'registry/network-peers'
 import type { NetworkContext } from '../context.ts'
@@ -14,10 +14,8 @@ interface WatchOptions {
   pause: (time: Millis) => Promise<void>
 }
 
-/** Pauses after a failed read. `unsupported`: the agent is of a release without the table. */
-const retryPauses = { usual: 500, unsupported: 5_000 }
-
-const isUnsupported = (error: unknown): boolean => error instanceof UnexpectedAnswer && error.status === 404
+/** The pause after a failed read. */
+const retryPause: Millis = 500
 
 export class TableCopy {
   readonly #context: NetworkContext
@@ -46,9 +44,9 @@ export class TableCopy {
         if (isNewer(result.index, this.#table)) await this.#accept(result, () => isNewer(result.index, this.#table))
         else if (result.index !== this.#table.Index) await this.confirm()
         index = nextIndex(index, result.index)
-      } catch (error) {
+      } catch {
         index = 0
-        await pause(retryPauses[isUnsupported(error) ? 'unsupported' : 'usual'])
+        await pause(retryPause)
       }
     }
   }
@@ -56,13 +54,9 @@ export class TableCopy {
   /** Reads the leader's table. @throws Error without a leader */
   async confirm(): Promise<void> {
     const before = this.#table
-    try {
-      const result = await this.#context.client.network.peers({ consistent: true })
-      // The watch may have received a later table in the meantime.
-      await this.#accept(result, () => this.#table === before || isNewer(result.index, this.#table))
-    } catch (error) {
-      if (!isUnsupported(error)) throw error
-    }
+    const result = await this.#context.client.network.peers({ consistent: true })
+    // The watch may have received a later table in the meantime.
+    await this.#accept(result, () => this.#table === before || isNewer(result.index, this.#table))
   }
 
   /** Writes this host's row if it is missing or differs. @returns a sentence for the health check if the host has no correct row */

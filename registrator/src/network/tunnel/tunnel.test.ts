@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { type CatalogServiceShape, type QueryOptions, UnexpectedAnswer } from 'registry/client'
+import type { CatalogServiceShape, QueryOptions } from 'registry/client'
 import type { NetworkPeersShape, TunnelHostRequest, TunnelHostShape } from 'registry/network-peers'
 import { assertMentions } from '../../../../test/mentions.ts'
 import { matchSnapshot } from '../../../../test/snapshot.ts'
@@ -183,9 +183,9 @@ describe("a host's copy of the table of peers", () => {
     assert.equal(await tunnelHost(saved(tableOf(10, nas, vps))).watch(tableOf(11, pi)), 'nas,pi,vps')
   })
 
-  it('is not saved in a cluster without the tunnel, or of an older release', async () => {
+  it('is not saved in a cluster without the tunnel', async () => {
     const { watch, files } = tunnelHost({}, false)
-    await watch(new UnexpectedAnswer(404, ''), tableOf(1))
+    await watch(tableOf(1))
     assert.deepEqual(files, {})
   })
 })
@@ -254,7 +254,7 @@ describe('"registrator network prepare"', () => {
     )
   })
 
-  it('saves the hosts outside the tunnel as catalog entries, which older releases read', async () => {
+  it('saves the hosts outside the tunnel as catalog entries, which 0.9.0 reads', async () => {
     const { context, files } = tunnelHost()
     const input = { Host: 'nas', Hosts: [nas, row('old', 1, '192.0.2.4:51999'), vps], Outside: ['old'] }
     assert.equal(await prepare(context, JSON.stringify(input)), '10.210.2.1')

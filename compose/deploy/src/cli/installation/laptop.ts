@@ -54,7 +54,7 @@ export interface ClusterOptions {
 
 export interface Release {
   installFiles(hosts: readonly Server[]): Promise<void>
-  /** Replaces the images of other releases. */
+  /** Replaces images that were built from other sources. */
   installImages(hosts: readonly Server[], names: readonly string[]): Promise<void>
   /** Installs the files, and replaces the containers as soon as the cluster can spare the agent. Requires the images. */
   upgrade(host: Server): Promise<void>

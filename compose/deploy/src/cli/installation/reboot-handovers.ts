@@ -56,7 +56,7 @@ export class RebootHandovers {
           await handUnitOver(cluster, project, name)
       this.#absentProjects.delete(project)
     }
-    // An owner with an older release replaces a standby that is rebooting.
+    // If the announcement of the reboot has failed or expired, an owner replaces its standby.
     const replaced = this.#before.filter((each) => {
       const { owner, standby } = present(each) ?? {}
       return each.standby === target && owner === each.owner && standby !== target

@@ -14,7 +14,7 @@ const tagOf = (name: string): string => `rollcall/${name}:latest`
 export const pullIfMissing = ({ machine }: ExaminedHost, image: string): Promise<Outcome> =>
   machine.run(command`sh -c 'docker image inspect "$0" >/dev/null 2>&1 || timeout 600 docker pull -q "$0"' ${image}`)
 
-/** Replaces the images of other releases. */
+/** Replaces images that were built from other sources. */
 export async function installRelease(
   release: HostRelease,
   hosts: readonly ExaminedHost[],
