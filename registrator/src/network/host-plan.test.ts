@@ -4,7 +4,7 @@ import { assertMentions } from '../../../test/mentions.ts'
 import { emptyKernel, entry, subnet } from '../../test/network-host.ts'
 import type { ContainerInput } from './containers/container-plan.ts'
 import type { LocalContainer } from './containers/local-containers.ts'
-import { addressCount } from './containers/tunnel-addresses.ts'
+import { addressCount } from './host-by-host/tunnel-addresses.ts'
 import { type HostPlan, initialState, type Observation, plan } from './host-plan.ts'
 
 const container = (service: string): Omit<ProjectContainer, 'host' | 'address'> => ({

@@ -1,5 +1,6 @@
 /** Observes this host's containers. Reads Docker again after an event, and at long intervals. */
 import type { Millis } from 'registry/model'
+import { readSlots, type Slots } from '../host-by-host/tunnel-addresses.ts'
 import type { HostTools } from '../host-tools.ts'
 import { type ResolverSettings, readResolverSettings } from '../names/resolver-settings.ts'
 import { type LocalPortOwner, localPortOwners } from '../ports/local-owners.ts'
@@ -14,7 +15,6 @@ import {
   localMembers,
   projectBridges,
 } from './local-containers.ts'
-import { readSlots, type Slots } from './tunnel-addresses.ts'
 
 interface ObserverOptions {
   /** The Compose projects that span hosts. */

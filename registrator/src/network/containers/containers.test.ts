@@ -13,11 +13,11 @@ import {
   subnet,
 } from '../../../test/network-host.ts'
 import { subnetText } from '../../subnet.ts'
+import { addressCount, assignSlots, blockOf } from '../host-by-host/tunnel-addresses.ts'
 import type { KernelState, Table } from '../kernel-state.ts'
 import { parseNetworkOptions } from '../network-command.ts'
 import { networkPlan, removalPlan } from '../network-plan.ts'
 import type { ContainerPlan } from './container-plan.ts'
-import { addressCount, assignSlots, blockOf } from './tunnel-addresses.ts'
 
 const host2 = databaseHost(2, ['blog', '10.212.4.1'], ['forum', '10.212.4.2'], ['app', '10.212.4.3'])
 const webs = ['blog', 'forum', 'app'].map((project, at) =>

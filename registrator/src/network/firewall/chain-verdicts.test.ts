@@ -4,11 +4,11 @@ import type { ProjectContainer } from 'registry/projects'
 import { chainsOf, type Packet, packet, verdict } from '../../../test/chain-verdicts.ts'
 import { emptyKernel, entry, host, inspected, settings, subnet } from '../../../test/network-host.ts'
 import type { NetworkAttachment } from '../containers/local-containers.ts'
+import { projectRules } from '../host-by-host/project-rules.ts'
 import { networkPlan } from '../network-plan.ts'
 import { mergedRules } from './chain.ts'
 import { listenerRules } from './listener-rules.ts'
 import { memberRules } from './member-rules.ts'
-import { projectRules } from './project-rules.ts'
 
 const container = (project: string, address: string, networks = [project]): ProjectContainer => ({
   ...{ host: '', project, name: address, isRunning: true, address, nameFault: undefined },

@@ -5,7 +5,7 @@
  */
 import { pool, subnetText } from '../../subnet.ts'
 import type { NetworkAttachment } from '../containers/local-containers.ts'
-import { projectPool } from '../containers/tunnel-addresses.ts'
+import { projectPool } from '../host-by-host/tunnel-addresses.ts'
 import type { NftChain } from '../kernel-state.ts'
 import type { Command } from '../network-plan.ts'
 

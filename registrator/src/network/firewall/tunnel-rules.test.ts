@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
 import { chainsOf, type Packet, packet, verdict } from '../../../test/chain-verdicts.ts'
 import { emptyKernel, entry, routesOf, settings, subnet } from '../../../test/network-host.ts'
+import { projectRules } from '../host-by-host/project-rules.ts'
 import type { HostEntry } from '../host-entries.ts'
 import { type DesiredNetwork, networkPlan } from '../network-plan.ts'
 import { mergedRules } from './chain.ts'
 import { memberRules } from './member-rules.ts'
-import { projectRules } from './project-rules.ts'
 
 const inside = (number: number, endpoint?: string): HostEntry => ({ ...entry(number), tunnel: { endpoint } })
 const laptop = { Name: 'laptop', PublicKey: 'laptop-key', Address: '10.210.0.7', Host: 'host4' }

@@ -10,10 +10,10 @@ import {
 } from 'registry/projects'
 import { networkName } from '../../docker/private-address.ts'
 import { overlaps, parseSubnet, type Subnet, subnetText } from '../../subnet.ts'
+import type { LocalContainer, LocalMember } from '../containers/local-containers.ts'
+import type { Member } from '../containers/member-meta.ts'
 import type { HostEntry } from '../host-entries.ts'
 import { type Route, tunnel } from '../kernel-state.ts'
-import type { LocalContainer, LocalMember } from './local-containers.ts'
-import type { Member } from './member-meta.ts'
 import { blockOf, projectPool } from './tunnel-addresses.ts'
 
 /** A project's container on this host, as other hosts know it. */
