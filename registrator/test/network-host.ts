@@ -6,6 +6,8 @@ import { type NetworkEndpoint, partLabels } from 'registry/spanning-networks'
 import { ContainerObserver } from '../src/network/containers/container-observer.ts'
 import type { DockerState } from '../src/network/containers/docker-containers.ts'
 import type { InspectedContainer, ListedNetwork } from '../src/network/containers/local-containers.ts'
+import { ProjectNames } from '../src/network/host-by-host/project-names.ts'
+import { projectPlanner } from '../src/network/host-by-host/project-plan.ts'
 import type { HostEntry } from '../src/network/host-entries.ts'
 import { initialState, plan } from '../src/network/host-plan.ts'
 import { type KernelState, type Route, readTunnel, type Tunnel } from '../src/network/kernel-state.ts'
@@ -139,15 +141,26 @@ export function host(containers: InspectedContainer[], files: Record<string, str
       state: async () => ({ ...dockerState(docker.containers), usesNftables: docker.usesNftables }),
     },
     tools: { read: async (file) => files[file] ?? assert.fail(file) },
+    projectPlanner,
     ...{ projects, dnsAddress: '172.17.0.1', slotsFile: '/slots', onChange() {}, now: () => 0 },
   })
-  const names = new ContainerNames({
-    ...{ observer, dns: { address: '172.17.0.1', port: 8654 }, hasProjects: true, now: () => world.now },
-    askPeer: (...args) => world.askPeer(...args),
-    isAlive: (name) => !world.dead.has(name),
-    isSuspected: (name) => world.suspected.has(name),
+  const surroundings = {
+    isAlive: (name: string) => !world.dead.has(name),
+    isSuspected: (name: string) => world.suspected.has(name),
+    pause: (time: number) => world.pause(time),
+    now: () => world.now,
+  }
+  const projectNames = new ProjectNames({
+    ...surroundings,
+    hasProjects: true,
     isPeerInSync: (address, digest) => world.isPeerInSync(address, digest),
-    pause: (time) => world.pause(time),
+  })
+  const names = new ContainerNames({
+    ...surroundings,
+    observer,
+    projectNames,
+    dns: { address: '172.17.0.1', port: 8654 },
+    askPeer: (...args) => world.askPeer(...args),
   })
   let state = initialState
   const planned = () => state.containers ?? assert.fail('no plan')

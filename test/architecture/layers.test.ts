@@ -136,6 +136,15 @@ describe('layers of the registrator', () => {
     })
   })
 
+  it('keep the projects that start host by host in one folder, which only the network process wires in', () => {
+    const folder = 'registrator/src/network/host-by-host/'
+    assertNoImport(
+      'registrator/src/',
+      (from, to) =>
+        to.startsWith(folder) && !from.startsWith(folder) && from !== 'registrator/src/network/network-process.ts',
+    )
+  })
+
   it('keep the private network a separate program', () => {
     assertNoImport('registrator/src/', (from, to) =>
       moduleOf(from) === 'network'

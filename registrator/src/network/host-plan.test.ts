@@ -3,7 +3,9 @@ import { type ProjectContainer, projectMeta, readProjects } from 'registry/proje
 import { assertMentions } from '../../../test/mentions.ts'
 import { emptyKernel, entry, subnet } from '../../test/network-host.ts'
 import type { ContainerInput } from './containers/container-plan.ts'
-import type { LocalContainer } from './containers/local-containers.ts'
+import type { LocalContainer } from './containers/listed-projects.ts'
+import { Neighbourhood } from './host-by-host/neighbourhood.ts'
+import { projectPlanner } from './host-by-host/project-plan.ts'
 import { addressCount } from './host-by-host/tunnel-addresses.ts'
 import { type HostPlan, initialState, type Observation, plan } from './host-plan.ts'
 
@@ -39,6 +41,7 @@ function projectsWith(...services: string[]): ContainerInput {
   )
   return {
     projects: ['blog'],
+    projectPlanner,
     docker: {
       containers,
       bridges: ['br-blog'],
@@ -124,7 +127,8 @@ describe('the plan of a host', () => {
     const rules = linesOf(next, 'iptables-restore')
     assert.ok(rules.includes('-A ROLLCALL-P-TARGET -d 10.212.2.1/32 -j DNAT --to-destination 172.20.0.2'))
     assert.ok(rules.includes('-A ROLLCALL-P-LISTENER -p udp -j DNAT --to-destination 172.17.0.1:1001'))
-    assert.equal(next.state.containers?.neighbourhood.destination('172.20.0.2', 'db')?.outcome, 'other-hosts')
+    const { local, remote } = next.state.containers!.projects
+    assert.equal(new Neighbourhood(local, remote).destination('172.20.0.2', 'db')?.outcome, 'other-hosts')
   })
 
   it('continues with the saved addresses, and saves only changed addresses', () => {
@@ -143,7 +147,7 @@ describe('the plan of a host', () => {
     const again = plan({ ...observed, containers: { ...containers, revision: 2 } }, state)
     assert.equal(again.state.containers, state.containers)
     const alone = plan({ ...observed, containers, others: [] }, state)
-    assert.equal(alone.state.containers?.neighbourhood.remoteNames.size, 0)
+    assert.deepEqual(alone.state.containers?.projects.remote, [])
   })
 
   it('keeps the Meta of containers that are not observed, but has no rules for them', () => {

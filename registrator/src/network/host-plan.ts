@@ -3,13 +3,13 @@ import { pathReportAsMeta } from 'registry/network-paths'
 import { readNetworks } from 'registry/spanning-networks'
 import { addressIn, parseSubnet, type Subnet } from '../subnet.ts'
 import { type ContainerInput, type ContainerPlan, planContainers } from './containers/container-plan.ts'
+import type { Slots } from './containers/listed-projects.ts'
 import { forwardedFlowPlan, forwardsInRules } from './firewall/forward-rules.ts'
 import { guardedRanges, guardedSubnets } from './firewall/leak-guard.ts'
 import { vacatedAddresses } from './firewall/member-rules.ts'
 import { detourFlowPlan } from './firewall/outage-rules.ts'
 import { masqueradedConnectionPlan, staleConnectionPlan } from './firewall/stale-connections.ts'
 import { needsTunnelRules } from './firewall/tunnel-rules.ts'
-import type { Slots } from './host-by-host/tunnel-addresses.ts'
 import { endpointOf, type HostEntry } from './host-entries.ts'
 import type { KernelState, Routing, Tunnel } from './kernel-state.ts'
 import { type Command, type DesiredNetwork, networkPlan } from './network-plan.ts'
@@ -102,8 +102,9 @@ export function plan({ own, kernel, containers: input, ...observed }: Observatio
   )
   // Right after the rules, because a stale entry delivers to the wrong container.
   commands.splice(commands.findIndex(({ program }) => program === 'iptables-restore') + 1, 0, ...deletions)
-  const isSaved = `${containers.slots}` === `${before?.slots ?? input.savedSlots}`
-  return { commands, guarded, state, slotsToSave: isSaved ? undefined : containers.slots }
+  const { slots } = containers.projects
+  const isSaved = `${slots}` === `${before?.projects.slots ?? input.savedSlots}`
+  return { commands, guarded, state, slotsToSave: isSaved ? undefined : slots }
 }
 
 /** The most pairs that `tunnel-since`, `lan` and the report of paths can take. */

@@ -7,12 +7,14 @@ import { dockerEngine } from '../docker/docker.ts'
 import type { Log } from '../log.ts'
 import { ContainerObserver } from './containers/container-observer.ts'
 import { DockerContainers } from './containers/docker-containers.ts'
+import { slotsFileOf } from './containers/listed-projects.ts'
 import type { ContainerParts, NetworkContext } from './context.ts'
 import { DockerNetwork } from './docker-network.ts'
 import { LeaseHolder } from './firewall/lease-holder.ts'
 import { listenerConnectionPlan } from './firewall/stale-connections.ts'
 import { HealthMonitor } from './health-monitor.ts'
-import { slotsFileOf } from './host-by-host/tunnel-addresses.ts'
+import { ProjectNames } from './host-by-host/project-names.ts'
+import { projectPlanner } from './host-by-host/project-plan.ts'
 import { watchHostFailures } from './host-failure-watch.ts'
 import { HostTools } from './host-tools.ts'
 import { InterfaceMonitor } from './interface-monitor.ts'
@@ -186,16 +188,28 @@ function containerParts(
 ): ContainerParts {
   const [address = '', port] = (dns ?? '').split(':')
   const observer = new ContainerObserver({
-    ...{ projects, dnsAddress: address, slotsFile: slotsFileOf(key), tools, onChange },
+    projects,
+    projectPlanner,
+    dnsAddress: address,
+    slotsFile: slotsFileOf(key),
+    tools,
+    onChange,
     docker: new DockerContainers(process.env.DOCKER_HOST),
     now: () => performance.now(),
   })
+  const isAlive = (host: string): boolean => health.isAlive(host)
+  const isSuspected = (host: string): boolean => suspectedHosts.has(host)
+  const hasProjects = projects.length > 0
   const names = new ContainerNames({
-    ...{ observer, askPeer, isPeerInSync, onLookup, pause, now },
+    observer,
+    projectNames: new ProjectNames({ hasProjects, isPeerInSync, isAlive, isSuspected, pause, now }),
     dns: { address, port: Number(port) },
-    hasProjects: projects.length > 0,
-    isAlive: (host) => health.isAlive(host),
-    isSuspected: (host) => suspectedHosts.has(host),
+    askPeer,
+    isAlive,
+    isSuspected,
+    onLookup,
+    pause,
+    now,
   })
   const listener = dns === undefined ? undefined : new NameListener(names, { address, port: listenerPort, log })
   const attempt = async () => listener?.bound && docker.reachesListener(listener.bound)

@@ -7,6 +7,7 @@ import { ContainerObserver } from './containers/container-observer.ts'
 import type { NetworkContext } from './context.ts'
 import type { DockerNetwork } from './docker-network.ts'
 import { HealthMonitor } from './health-monitor.ts'
+import { projectPlanner } from './host-by-host/project-plan.ts'
 import type { HostTools } from './host-tools.ts'
 import { type KernelState, readRules, readTunnel } from './kernel-state.ts'
 import type { Command } from './network-plan.ts'
@@ -153,6 +154,7 @@ describe('a host of the private network for which all is well', () => {
   function containerParts(projects: string[] = []) {
     const docker = { isBusy: false, emit: () => {}, served: 0 }
     const observer = new ContainerObserver({
+      projectPlanner,
       docker: {
         async subscribe(onChange) {
           docker.emit = onChange

@@ -3,6 +3,7 @@ import { readNetworks } from 'registry/spanning-networks'
 import { dockerState, emptyKernel, entry, host, inspected, routesOf, settings } from '../../test/network-host.ts'
 import { ContainerObserver } from './containers/container-observer.ts'
 import type { NetworkContext } from './context.ts'
+import { projectPlanner } from './host-by-host/project-plan.ts'
 import type { Command } from './network-plan.ts'
 import { Reconciler } from './reconciler.ts'
 
@@ -32,6 +33,7 @@ describe('the reconciler of networks that span hosts', () => {
       },
     }
     const observer = new ContainerObserver({
+      projectPlanner,
       docker: { subscribe: async () => false, state: async () => dockerState(containersAt(2)) },
       ...{ tools, projects: [], dnsAddress: '172.17.0.1', slotsFile: '', onChange() {}, now: () => 0 },
     })

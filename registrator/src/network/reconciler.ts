@@ -4,11 +4,11 @@ import { withoutRouted } from 'registry/spanning-networks'
 import type { Subnet } from '../subnet.ts'
 import type { ContainerObservation } from './containers/container-observer.ts'
 import type { ContainerInput } from './containers/container-plan.ts'
+import { slotsFileOf } from './containers/listed-projects.ts'
 import type { NetworkContext } from './context.ts'
 import { blockedListenerText, unreadableTableTexts } from './firewall/firewall-advice.ts'
 import { guardRouteLines, routesFileOf } from './firewall/leak-guard.ts'
 import { needsTunnelRules } from './firewall/tunnel-rules.ts'
-import { slotsFileOf } from './host-by-host/tunnel-addresses.ts'
 import type { HostEntry, Hosts } from './host-entries.ts'
 import { type HostPlan, initialState, type Observation, plan, rangesToGuard } from './host-plan.ts'
 import { type KernelState, settingsOf, tunnel } from './kernel-state.ts'
@@ -259,9 +259,9 @@ export class Reconciler {
     const { containers: planned } = this.#state
     if (planned === undefined) return
     this.#context.containers?.names.serve({
-      neighbourhood: planned.neighbourhood,
+      projects: planned.projects,
+      memberNames: planned.memberNames,
       spanning: planned.spanning,
-      digests: planned.digests,
       owners,
       revision,
     })

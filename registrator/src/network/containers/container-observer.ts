@@ -1,24 +1,17 @@
 /** Observes this host's containers. Reads Docker again after an event, and at long intervals. */
 import type { Millis } from 'registry/model'
-import { readSlots, type Slots } from '../host-by-host/tunnel-addresses.ts'
 import type { HostTools } from '../host-tools.ts'
 import { type ResolverSettings, readResolverSettings } from '../names/resolver-settings.ts'
 import { type LocalPortOwner, localPortOwners } from '../ports/local-owners.ts'
 import { type SpanningFacts, spanningFacts } from '../spanning/local-parts.ts'
 import type { DockerContainers, DockerState } from './docker-containers.ts'
-import {
-  bypassingContainers,
-  hasMemberWithDefaultDns,
-  type LocalContainer,
-  type LocalMember,
-  localContainers,
-  localMembers,
-  projectBridges,
-} from './local-containers.ts'
+import type { LocalContainer, ProjectPlanner, Slots } from './listed-projects.ts'
+import { bypassingContainers, hasMemberWithDefaultDns, type LocalMember, localMembers } from './local-containers.ts'
 
 interface ObserverOptions {
   /** The Compose projects that span hosts. */
   projects: readonly string[]
+  projectPlanner: ProjectPlanner
   /** The address at which the registry answers the DNS queries of containers; '' if there is none. */
   dnsAddress: string
   slotsFile: string
@@ -40,7 +33,9 @@ interface DockerFacts extends Pick<DockerState, 'occupied' | 'usesNftables'> {
   portOwners: LocalPortOwner[]
 }
 
-export interface ContainerObservation extends Pick<ObserverOptions, 'projects'>, Pick<DockerState, 'owners'> {
+export interface ContainerObservation
+  extends Pick<ObserverOptions, 'projects' | 'projectPlanner'>,
+    Pick<DockerState, 'owners'> {
   resolver: ResolverSettings
   /** The slots that were on disk when the process started. */
   savedSlots: Slots
@@ -109,30 +104,30 @@ export class ContainerObserver {
 
   /** @throws Error if Docker has never answered */
   async observe(): Promise<ContainerObservation> {
-    const { projects, dnsAddress, slotsFile, tools } = this.#options
+    const { projects, projectPlanner, dnsAddress, slotsFile, tools } = this.#options
     this.#files ??= {
       // This container has the host's network, so Docker gives it the settings that all other containers get.
       resolver: readResolverSettings(await tools.read('/etc/resolv.conf').catch(() => ''), dnsAddress),
-      savedSlots: readSlots(await tools.read(slotsFile).catch(() => '')),
+      savedSlots: projectPlanner.readSlots(await tools.read(slotsFile).catch(() => '')),
     }
     const error = await this.#readDocker(this.#files.resolver).catch((error: Error) => error)
     // An engine that does not answer starts no containers, so the last answer stays valid.
     if (this.#state === undefined) throw error
-    return { projects, ...this.#files, ...this.#state, revision: this.#lastRead.revision }
+    return { projects, projectPlanner, ...this.#files, ...this.#state, revision: this.#lastRead.revision }
   }
 
   async #readDocker(resolver: ResolverSettings): Promise<void> {
-    const { projects, docker, now } = this.#options
+    const { projects, projectPlanner, docker, now } = this.#options
     const isNew = await docker.subscribe((containerId) => this.#noteEvent(containerId))
     if (!isNew && this.isCurrent) return
     const isQuiet = !isNew && this.#lastRead.revision === this.#revision
     this.#lastRead = { revision: this.#revision, expiresAt: Number.NEGATIVE_INFINITY }
     const { containers, networks, owners, occupied, usesNftables } = await docker.state(projects)
     const facts = {
-      containers: localContainers(projects, containers, networks, resolver),
+      containers: projectPlanner.localContainers(projects, containers, networks, resolver),
       members: localMembers(containers, networks),
       bypassing: bypassingContainers(containers, networks),
-      bridges: projectBridges(projects, networks),
+      bridges: projectPlanner.projectBridges(projects, networks),
       spanning: spanningFacts(containers, networks, resolver),
       portOwners: localPortOwners(containers, networks),
       ...{ occupied, usesNftables },

@@ -13,7 +13,8 @@ import {
   subnet,
 } from '../../../test/network-host.ts'
 import { subnetText } from '../../subnet.ts'
-import { addressCount, assignSlots, blockOf } from '../host-by-host/tunnel-addresses.ts'
+import { blockOf } from '../address-ranges.ts'
+import { addressCount, assignSlots } from '../host-by-host/tunnel-addresses.ts'
 import type { KernelState, Table } from '../kernel-state.ts'
 import { parseNetworkOptions } from '../network-command.ts'
 import { networkPlan, removalPlan } from '../network-plan.ts'

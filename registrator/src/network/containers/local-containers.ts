@@ -1,11 +1,9 @@
-/** This host's containers that talk to other hosts, from Docker's answers: those of listed projects, and the members of `rollcall`. Pure. */
-import type { NameFault, ProjectContainer } from 'registry/projects'
+/** This host's containers and their networks, from Docker's answers, and the members of `rollcall` among them. Pure. */
 import { splitPhase } from 'registry/replacements'
-import { clientAlias, nameserversLabel, partLabels } from 'registry/spanning-networks'
+import { clientAlias, partLabels } from 'registry/spanning-networks'
 import { composeServiceOf } from '../../docker/compose-labels.ts'
 import { isPrivateNetwork, networkName } from '../../docker/private-address.ts'
 import { parseSubnet } from '../../subnet.ts'
-import type { ResolverSettings } from '../names/resolver-settings.ts'
 import type { Member } from './member-meta.ts'
 
 export interface ListedNetwork {
@@ -56,12 +54,6 @@ export interface NetworkAttachment {
   isDefault: boolean
 }
 
-export interface LocalContainer extends Omit<ProjectContainer, 'host' | 'address'> {
-  attachments: NetworkAttachment[]
-  /** In milliseconds since 1970. */
-  startedAt: number
-}
-
 /** A running container in the network `rollcall`. */
 export interface LocalMember extends Member {
   /** The container's attachments to other networks. */
@@ -72,57 +64,19 @@ export interface LocalMember extends Member {
 
 type Attached = InspectedAttachment & { network: ListedNetwork }
 
-const spansHosts = ({ Labels }: ListedNetwork): boolean => Labels?.[partLabels.id] !== undefined
+export const spansHosts = ({ Labels }: ListedNetwork): boolean => Labels?.[partLabels.id] !== undefined
 
 /** The project whose address translation covers this network. Undefined for a network that spans hosts, which needs no translation. */
-const projectOf = (network: ListedNetwork): string | undefined =>
+export const projectOf = (network: ListedNetwork): string | undefined =>
   spansHosts(network) ? undefined : network.Labels?.['com.docker.compose.project']
 
-const bridgeOf = (network: ListedNetwork): string | undefined => (network.Internal ? undefined : bridgeNameOf(network))
+export const bridgeOf = (network: ListedNetwork): string | undefined =>
+  network.Internal ? undefined : bridgeNameOf(network)
 
 export function bridgeNameOf({ Id, Driver, Options }: ListedNetwork): string | undefined {
   const bridge = Options?.['com.docker.network.bridge.name'] || `br-${Id.slice(0, 12)}`
   // The name becomes a word of an iptables rule.
   return Driver === 'bridge' && /^\w[\w.-]*$/.test(bridge) ? bridge : undefined
-}
-
-/** Bridges of the networks that Compose has made for these projects. */
-export function projectBridges(projects: readonly string[], networks: readonly ListedNetwork[]): string[] {
-  return networks.flatMap((each) => (projects.includes(projectOf(each) ?? '') && bridgeOf(each)) || []).sort()
-}
-
-/** The containers of these projects, sorted by name. */
-export function localContainers(
-  projects: readonly string[],
-  containers: readonly InspectedContainer[],
-  networks: readonly ListedNetwork[],
-  resolver: ResolverSettings,
-): LocalContainer[] {
-  const found = containers.flatMap((container): LocalContainer[] => {
-    const { State, Config, HostConfig } = container
-    const compose = composeServiceOf({ labels: Config.Labels ?? {} })
-    if (compose === undefined || !projects.includes(compose.project)) return []
-    const { project } = compose
-    const attached = attachedNetworks(container, networks)
-    const own = attached
-      .filter(({ network }) => projectOf(network) === project && network.Driver === 'bridge')
-      .map((each) => ({
-        name: each.network.Name,
-        aliases: aliasesOf(container, each),
-        isInternal: each.network.Internal,
-      }))
-    if (own.length === 0 && attached.some(({ network }) => spansHosts(network))) return []
-    const Dns = Config.Labels?.[nameserversLabel]?.split(',').filter(Boolean) ?? HostConfig.Dns ?? null
-    return [
-      {
-        ...{ ...identityOf(container), project, isRunning: State.Running, networks: own },
-        nameFault: nameProblemOf({ ...HostConfig, Dns }, resolver),
-        attachments: State.Running ? attachmentsOf(attached, project) : [],
-        startedAt: State.startedAt ?? 0,
-      },
-    ]
-  })
-  return found.sort(byName)
 }
 
 /** The running containers of the network `rollcall`, sorted by name. */
@@ -180,7 +134,7 @@ export function bypassingContainers(
   return found.sort(byName)
 }
 
-const byName = (one: { name: string }, other: { name: string }): number => (one.name < other.name ? -1 : 1)
+export const byName = (one: { name: string }, other: { name: string }): number => (one.name < other.name ? -1 : 1)
 
 export function identityOf({ Name, Id }: InspectedContainer): { name: string; id: string } {
   return { name: Name.replace(/^\//, ''), id: Id.slice(0, 12) }
@@ -242,16 +196,4 @@ export function aliasesOf(container: InspectedContainer, { Aliases, DNSNames }: 
   // `serviceOf` takes the first alias for the service.
   const rank = (alias: string) => Number(alias !== service?.toLowerCase())
   return [...new Set(aliases.map((each) => each.toLowerCase()))].sort((one, other) => rank(one) - rank(other))
-}
-
-export const isNdots = (option: string): boolean => option.startsWith('ndots:')
-
-function nameProblemOf(
-  { Dns, DnsOptions, DnsSearch }: InspectedContainer['HostConfig'],
-  resolver: ResolverSettings,
-): NameFault | undefined {
-  if (Dns?.[0] !== undefined && !resolver.servers.includes(Dns[0])) return 'own-dns'
-  if ((DnsOptions?.length ? DnsOptions : resolver.options).some(isNdots)) return 'ndots'
-  const domains = DnsSearch?.length ? DnsSearch : resolver.searchDomains
-  return domains.some((domain) => /(^|\.)consul\.?$/i.test(domain)) ? 'search' : undefined
 }

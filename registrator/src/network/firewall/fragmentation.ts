@@ -4,8 +4,8 @@
  * nftables clear it only in the family `netdev`, which has a chain for each interface. Pure.
  */
 import { pool, subnetText } from '../../subnet.ts'
+import { projectPool } from '../address-ranges.ts'
 import type { NetworkAttachment } from '../containers/local-containers.ts'
-import { projectPool } from '../host-by-host/tunnel-addresses.ts'
 import type { NftChain } from '../kernel-state.ts'
 import type { Command } from '../network-plan.ts'
 

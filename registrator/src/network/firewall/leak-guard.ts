@@ -4,7 +4,7 @@
  * rules, and a VPN's policy routing comes before both routes. Neither ends with this program. Pure.
  */
 import { overlaps, pool, type Subnet, subnetText } from '../../subnet.ts'
-import { projectPool } from '../host-by-host/tunnel-addresses.ts'
+import { projectPool } from '../address-ranges.ts'
 import { bridge, guardMetric, type Route, type Routing, tunnel } from '../kernel-state.ts'
 import { type Chain, subchain } from './chain.ts'
 

@@ -1,6 +1,6 @@
 /** The chains that built-in chains jump to, and the chains below them. Pure. */
 import { pool, subnetText } from '../../subnet.ts'
-import { blockOf, isInPools, rangesOf } from '../host-by-host/tunnel-addresses.ts'
+import { blockOf, isInPools, rangesOf } from '../address-ranges.ts'
 import { bridge, type KernelState, tunnel } from '../kernel-state.ts'
 import type { DesiredNetwork } from '../network-plan.ts'
 import { type Chain, jump, rejection, subchain, subchainPrefix, whileLeased } from './chain.ts'

@@ -8,10 +8,10 @@
  */
 import { connectingNetworks, type ProjectContainer } from 'registry/projects'
 import { subnetText } from '../../subnet.ts'
+import { projectPool } from '../address-ranges.ts'
+import type { AttachedContainer } from '../containers/listed-projects.ts'
 import { type Chain, type ContainerRules, jump, rejection, subchain, whileLeased } from '../firewall/chain.ts'
 import { tunnel } from '../kernel-state.ts'
-import type { AttachedContainer } from './neighbourhood.ts'
-import { projectPool } from './tunnel-addresses.ts'
 
 /** `networks`: those that the two containers share, each as the neighbour has it. */
 type Neighbour = { address: string; networks: { name: string; address?: string }[] }

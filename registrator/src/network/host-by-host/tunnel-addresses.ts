@@ -1,29 +1,17 @@
 /**
  * The addresses that containers of projects have at the tunnel. Pure.
  *
- * A host's block follows from its subnet, so it needs no claim of its own. A container keeps its address by its name, also when it is made
- * anew. An address goes to another name only when all are given, and then the one that was not in use for longest: other hosts and open
- * connections have forgotten it by then.
+ * A container keeps its address by its name, also when it is made anew. An address goes to another name only when all are given, and then
+ * the one that was not in use for longest: other hosts and open connections have forgotten it by then.
  */
-import { overlaps, pool, type Subnet, subnetText } from '../../subnet.ts'
-import type { SpanningPlan } from '../spanning/spanning-plan.ts'
-
-/** The addresses for projects: right after `pool`, and twice its size. */
-export const projectPool: Subnet = { first: 0x0ad4_0000, bits: 14 }
-
-export const isInPools = (range: Subnet): boolean => overlaps(range, pool) || overlaps(range, projectPool)
+import type { ProjectContainer } from 'registry/projects'
+import { addressIn } from '../../subnet.ts'
+import { blockOf } from '../address-ranges.ts'
+import type { LocalContainer, Slots } from '../containers/listed-projects.ts'
+import type { HostEntry } from '../host-entries.ts'
 
 /** The number of addresses in the block of one host. */
 export const addressCount = 510
-
-export function blockOf(subnet: Subnet): Subnet {
-  return { first: projectPool.first + 2 * (subnet.first - pool.first), bits: subnet.bits - 1 }
-}
-
-/** Names with their slots in the block, the least recently used first. */
-export type Slots = readonly (readonly [name: string, slot: number])[]
-
-export const slotsFileOf = (privateKeyFile: string): string => `${privateKeyFile}.containers`
 
 /** A damaged file counts as empty: containers get new addresses. */
 export function readSlots(text: string): Slots {
@@ -50,13 +38,31 @@ export function assignSlots(running: readonly string[], before: Slots): Slots {
   return [...idle, ...used]
 }
 
-/** The address ranges that are routed to a host: its subnet, its block if it shares a project with this host, and the slices that this host needs. */
-export function rangesOf(
-  { host, subnet }: { host: string; subnet: Subnet },
-  shared?: { blocks: ReadonlyMap<string, Subnet>; spanning?: SpanningPlan | undefined },
-): string[] {
-  const { networks = [], proxySlices = [] } = shared?.spanning ?? {}
-  const remotes = [...networks.flatMap((each) => each.remotes), ...proxySlices]
-  const slices = remotes.filter((each) => each.host === host).map(({ slice }) => slice)
-  return [subnet, shared?.blocks.get(host) ?? [], slices].flat().map(subnetText)
+/** Gives each running container a tunnel address, and while addresses are left, a further address for each network after its first. */
+export function withAddresses(
+  containers: readonly LocalContainer[],
+  { host, subnet }: HostEntry,
+  before: Slots,
+): { slots: Slots; addressed: ProjectContainer[]; unaddressed: number } {
+  const networksOf = ({ attachments }: LocalContainer) => attachments.filter(({ isOwn }) => isOwn)
+  const first = containers.filter((each) => networksOf(each).length > 0).map(({ name }) => name)
+  const further = containers.flatMap((each) =>
+    networksOf(each)
+      .slice(1)
+      .map(({ network }) => `${each.name}/${network}`),
+  )
+  const wanted = new Set([...first, ...further.slice(0, Math.max(0, addressCount - first.length))])
+  const slots = assignSlots([...wanted], before)
+  const used = slots.filter(([name]) => wanted.has(name))
+  const addresses = new Map(used.map(([name, slot]) => [name, addressIn(blockOf(subnet), slot)]))
+  const addressed = containers.map((container) => ({
+    ...container,
+    host,
+    address: addresses.get(container.name) ?? '',
+    networks: container.networks.map((network) => {
+      const address = addresses.get(`${container.name}/${network.name}`)
+      return address === undefined ? network : { ...network, address }
+    }),
+  }))
+  return { slots, addressed, unaddressed: first.length - addressCount }
 }

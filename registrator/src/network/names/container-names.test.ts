@@ -168,7 +168,7 @@ describe('the first query of a container', () => {
     await near.apply([far.entry()])
     const query = near.answer('172.20.0.2', 'db')
     assert.equal(await isPending(query), true)
-    const { digests } = await far.apply([near.entry()])
+    const { digests } = (await far.apply([near.entry()])).projects
     retry.resolve()
     assert.deepEqual(await query, ['10.212.4.1'])
     // A host that has not read Docker since its last event may lack a container.

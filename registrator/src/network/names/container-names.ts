@@ -9,18 +9,18 @@ import type { Destination, ProjectContainer } from 'registry/projects'
 import type { NetworkEndpoint } from 'registry/spanning-networks'
 import { contains, parseSubnet, pool, type Subnet } from '../../subnet.ts'
 import type { ContainerObserver } from '../containers/container-observer.ts'
-import type { PeerDigest } from '../containers/container-plan.ts'
-import { type AttachedContainer, Neighbourhood } from '../host-by-host/neighbourhood.ts'
-import { projectPool } from '../host-by-host/tunnel-addresses.ts'
+import type { ProjectNameSource, ProjectPlan } from '../containers/listed-projects.ts'
+import { MemberNames } from '../containers/member-names.ts'
 import type { SpanningContainer } from '../spanning/local-parts.ts'
 import { addressOfReverseName, isResponsive, type PeerLookups, SpanningNames } from '../spanning/spanning-names.ts'
 import type { SpanningPlan } from '../spanning/spanning-plan.ts'
 import type { Endpoint, NameSource, Resolution } from './name-listener.ts'
+import { isNewContainer } from './new-containers.ts'
 
 interface ServedNames {
-  neighbourhood: Neighbourhood
+  projects?: ProjectPlan | undefined
+  memberNames: MemberNames
   spanning?: SpanningPlan | undefined
-  digests: readonly PeerDigest[]
   /** The ids of all running containers, by their addresses. */
   owners: ReadonlyMap<string, string>
   /** The revision of the observation that this is from. */
@@ -41,18 +41,11 @@ interface ContainerNamesOptions extends PeerLookups {
   >
   /** Where the registry answers containers of the private network. Other containers use its port 53. */
   dns: Endpoint
-  hasProjects: boolean
-  isPeerInSync: (address: string, digest: string) => Promise<boolean | undefined>
+  projectNames: ProjectNameSource
   onLookup?: (lookup: Lookup) => void
   pause: (time: Millis) => Promise<void>
   /** The wall clock. */
   now: () => Millis
-}
-
-/** Ends when this host and the other host have applied each other's containers, or when the query has waited too long. */
-interface HostSync {
-  host: string
-  done: Promise<unknown>
 }
 
 /** The longest that a query waits. Docker gives up after 4 s. */
@@ -61,16 +54,11 @@ const waitMax: Millis = 3_000
 const eventDelay: Millis = 100
 /** The longest that the lookup of another host waits for Docker's latest events. */
 const peerWaitMax: Millis = 1_500
-const syncInterval: Millis = 25
-/** Older containers are known to the other hosts, or will not become known by waiting. */
-const newContainerAge: Millis = 10_000
 
 export class ContainerNames implements NameSource {
   readonly #options: ContainerNamesOptions
   /** Clients that Docker did not report in time, such as build steps. Valid until Docker's next event. */
   readonly #unknownClients = new Set<string>()
-  /** The waits for other hosts, by container name. */
-  readonly #syncs = new Map<string, { startedAt: number; hosts: HostSync[] }>()
   readonly #spanning: SpanningNames
   #served: ServedNames
   #nextUpdate = Promise.withResolvers<void>()
@@ -80,22 +68,21 @@ export class ContainerNames implements NameSource {
   constructor(options: ContainerNamesOptions) {
     this.#options = options
     this.#spanning = new SpanningNames(options)
-    const none = { containers: [], members: [] }
-    this.#served = { neighbourhood: new Neighbourhood(none, none), digests: [], owners: new Map(), revision: 0 }
+    this.#served = { memberNames: new MemberNames([], []), owners: new Map(), revision: 0 }
   }
 
   serve(names: ServedNames): void {
     if (names.revision !== this.#served.revision) this.#unknownClients.clear()
     this.#served = names
     this.#spanning.serve(names.spanning)
-    for (const [name, { startedAt }] of this.#syncs) if (!this.#isNew(startedAt)) this.#syncs.delete(name)
+    if (names.projects) this.#options.projectNames.serve(names.projects)
     this.#nextUpdate.resolve()
     this.#nextUpdate = Promise.withResolvers()
   }
 
   isInSync(digest: string): boolean {
-    const { digests, revision } = this.#served
-    return revision === this.#options.observer.revision && digests.some((each) => each.digest === digest)
+    const { observer, projectNames } = this.#options
+    return this.#served.revision === observer.revision && projectNames.hasDigest(digest)
   }
 
   async localEndpoints(peer: string, networks: readonly string[], name: string): Promise<NetworkEndpoint[]> {
@@ -116,16 +103,11 @@ export class ContainerNames implements NameSource {
     const isSingleLabel = name !== '' && !name.includes('.')
     // Until its first plan, the process does not know the names of remote containers.
     if (this.#served.revision === 0) await this.#untilReady(client, undefined)
-    const { neighbourhood } = this.#served
-    const mayBeNeighbour =
-      this.#options.hasProjects &&
-      (isSingleLabel || neighbourhood.remoteNames.has(name) || contains(projectPool, address))
+    const { memberNames } = this.#served
+    const mayBeNeighbour = this.#options.projectNames.mayBeNeighbour(name, address)
     // The members of `rollcall` get other answers, and may ask from their address in another network.
     const mayBeMember =
-      isSingleLabel ||
-      name.endsWith('.consul') ||
-      contains(pool, address) ||
-      neighbourhood.membersNamed(name).length > 0
+      isSingleLabel || name.endsWith('.consul') || contains(pool, address) || memberNames.membersNamed(name).length > 0
     if (mayBeNeighbour || (mayBeMember && !contains(pool, client)) || this.#spanning.isInSlice(client))
       await this.#untilReady(client, mayBeNeighbour ? name : undefined)
     const container = this.#spanning.clientAt(client)
@@ -140,9 +122,11 @@ export class ContainerNames implements NameSource {
     name: string,
     address: string,
   ): Promise<Resolution> {
-    const { observer, onLookup } = this.#options
+    const { observer, onLookup, now } = this.#options
     const mayBeContainer = /^[\w.-]+$/.test(name) && !name.endsWith('.consul')
-    const found = mayBeContainer ? await this.#spanning.find(container, name, this.#isNew(container.startedAt)) : []
+    const found = mayBeContainer
+      ? await this.#spanning.find(container, name, isNewContainer(container.startedAt, now()))
+      : []
     const [first] = found
     const asker = asProjectContainer(container.endpoints[0] as NetworkEndpoint)
     const isOfProject = asker.project !== '' && address === '' && first?.project === asker.project
@@ -157,7 +141,7 @@ export class ContainerNames implements NameSource {
     // The name of a stopped container must not lead to a service or a host of that name.
     if (first !== undefined && isSingleLabel) return { upstreams: [], answer: { addresses: [] } }
     const { upstreams, ...rest } = this.#resolution(client, name, address)
-    const isMember = this.#served.neighbourhood.memberAddresses.has(client)
+    const isMember = this.#served.memberNames.memberAddresses.has(client)
     if (asker.project !== '' && isSingleLabel && !isMember && !rest.answer)
       onLookup?.({ client: asker, name, destination: undefined })
     // After a failure, Docker asks the container's next name server. Docker 20.10 waits for that server even in an internal network.
@@ -170,18 +154,18 @@ export class ContainerNames implements NameSource {
   }
 
   #resolution(client: string, name: string, address: string): Resolution {
-    const { neighbourhood } = this.#served
-    const { observer, dns } = this.#options
-    const isMember = contains(pool, client) || neighbourhood.memberAddresses.has(client)
+    const { memberNames } = this.#served
+    const { observer, dns, projectNames } = this.#options
+    const isMember = contains(pool, client) || memberNames.memberAddresses.has(client)
     const servers = observer.nameservers.map((each) => ({ address: each, port: 53 }))
     const upstreams = isMember ? [dns, ...servers.slice(1)] : servers
     if (address !== '') {
       const target =
-        neighbourhood.neighbourName(client, address) ?? (isMember ? neighbourhood.memberName(address) : undefined)
+        projectNames.neighbourName(client, address) ?? (isMember ? memberNames.memberName(address) : undefined)
       return target === undefined ? { upstreams } : { upstreams: [], answer: { target } }
     }
-    const destination = neighbourhood.destination(client, name)
-    const asker = neighbourhood.clients.get(client)
+    const destination = projectNames.destination(client, name)
+    const asker = projectNames.clientAt(client)
     // In the network `rollcall`, a single label may also be a service or a container of another project.
     const isOfProject = destination !== undefined || (!isMember && !name.includes('.'))
     if (asker !== undefined && isOfProject) this.#options.onLookup?.({ client: asker, name, destination })
@@ -189,7 +173,7 @@ export class ContainerNames implements NameSource {
     if (outcome === 'stopped') return { upstreams: [], answer: { addresses: [] } }
     if (outcome === 'other-hosts') return { upstreams: [], answer: { addresses: this.#addressesOf(containers) } }
     // A project's stopped container is not replaced by a container with the same name on another host.
-    const members = isMember && outcome === undefined ? neighbourhood.membersNamed(name) : []
+    const members = isMember && outcome === undefined ? memberNames.membersNamed(name) : []
     if (members.length === 0) return { upstreams }
     // A service name or a public domain takes precedence over the name of a container on another host.
     return { upstreams: name.endsWith('.rollcall') ? [] : upstreams, answer: { addresses: this.#addressesOf(members) } }
@@ -215,17 +199,7 @@ export class ContainerNames implements NameSource {
       const waits = [this.#nextUpdate.promise, expiry(), ...(mayBeBuildStep ? [this.#untilQuiet()] : [])]
       if ((await Promise.race(waits)) === 'expired') this.#unknownClients.add(client)
     }
-    const container = this.#served.neighbourhood.clients.get(client)
-    if (neighbourName === undefined || container === undefined || !this.#isNew(container.startedAt)) return
-    const { name, startedAt } = container
-    if (this.#syncs.get(name)?.startedAt !== startedAt)
-      this.#syncs.set(name, { startedAt, hosts: this.#sync(container, expiry()) })
-    const hosts = this.#syncs.get(name)?.hosts ?? []
-    await Promise.all(hosts.map(({ host, done }) => (this.#options.isSuspected(host) ? undefined : done)))
-    // A suspected host matters only if the answer leads to that host. A host that has recovered meanwhile is in the answer again.
-    const { containers = [] } = this.#served.neighbourhood.destination(client, neighbourName) ?? {}
-    const hasAnswer = containers.some(({ host, address }) => address !== '' && isResponsive(this.#options, host))
-    await Promise.all(hosts.map(({ host, done }) => (hasAnswer && this.#options.isSuspected(host) ? undefined : done)))
+    if (neighbourName !== undefined) await this.#options.projectNames.untilAccepted(client, neighbourName, expiry)
   }
 
   async #untilQuiet(): Promise<'expired' | undefined> {
@@ -234,30 +208,11 @@ export class ContainerNames implements NameSource {
     return observer.isAheadOf(this.#served.revision) ? undefined : 'expired'
   }
 
-  /** Starts the waits for the other hosts of the container's project. */
-  #sync({ project }: AttachedContainer, expiry: Promise<unknown>): HostSync[] {
-    const { isAlive, isPeerInSync, pause } = this.#options
-    let isExpired = false
-    const untilInSync = async ({ host, address }: PeerDigest) => {
-      const digest = () => this.#served.digests.find((each) => each.host === host)?.digest ?? ''
-      while (!isExpired && (await isPeerInSync(address, digest())) === false) await pause(syncInterval)
-    }
-    const peers = this.#served.digests.filter(({ host, projects }) => projects.includes(project) && isAlive(host))
-    const expired = expiry.then(() => {
-      isExpired = true
-    })
-    return peers.map((peer) => ({ host: peer.host, done: Promise.race([untilInSync(peer), expired]) }))
-  }
-
   /** An address passes to another container only after an event of the container that had it. */
   #isIdentified(client: string): boolean {
     const { owners, revision } = this.#served
     const id = owners.get(client)
     return id !== undefined && !this.#options.observer.hasChangedSince(id, revision)
-  }
-
-  #isNew(startedAt: number): boolean {
-    return this.#options.now() - startedAt < newContainerAge
   }
 }
 

@@ -4,20 +4,9 @@
  *
  * It answers the datagram `rollcall= NETWORK,NETWORK NAME` of another host with the local containers that have this name. Pure.
  */
-import { crc32 } from 'node:zlib'
-import { textInMeta } from 'registry/meta-text'
-import type { HostEntry } from '../host-entries.ts'
 
 /** Also the port that other hosts use, whichever port the listener has. */
 export const defaultListenerPort = 8656
 
 export const syncPrefix = 'rollcall? '
 export const lookupPrefix = 'rollcall= '
-
-/** A short text that is the same on two hosts if each knows the other's current projects. Only accidental collisions matter. */
-export function pairDigest(one: HostEntry['meta'], other: HostEntry['meta']): string {
-  return [one, other]
-    .map((meta) => crc32(textInMeta('projects', meta)).toString(16))
-    .sort()
-    .join()
-}

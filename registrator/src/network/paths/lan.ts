@@ -5,7 +5,7 @@
 import { parseIpv4 } from 'registry/ip'
 import type { Meta } from 'registry/meta-text'
 import { contains, parseSubnet, type Subnet } from '../../subnet.ts'
-import { isInPools } from '../host-by-host/tunnel-addresses.ts'
+import { isInPools } from '../address-ranges.ts'
 
 export interface LanAddress {
   address: string

@@ -125,7 +125,10 @@ export class SpanningNames {
 }
 
 /** Whether the host is this host (''), or is alive and not suspected. */
-export function isResponsive({ isAlive, isSuspected }: PeerLookups, host: string): boolean {
+export function isResponsive(
+  { isAlive, isSuspected }: Pick<PeerLookups, 'isAlive' | 'isSuspected'>,
+  host: string,
+): boolean {
   return host === '' || (isAlive(host) && !isSuspected(host))
 }
 

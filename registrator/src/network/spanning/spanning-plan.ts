@@ -13,8 +13,8 @@ import {
   subnetBits,
 } from 'registry/spanning-networks'
 import { addressIn, contains, type Subnet, subnetText, widened } from '../../subnet.ts'
+import { isInPools } from '../address-ranges.ts'
 import { isShared } from '../firewall/leak-guard.ts'
-import { isInPools } from '../host-by-host/tunnel-addresses.ts'
 import type { HostEntry } from '../host-entries.ts'
 import { bridge, type Route, tunnel } from '../kernel-state.ts'
 import { type Detour, detoursOf } from '../outages/detours.ts'
