@@ -131,7 +131,12 @@ export class ProxyBench {
       examine: async (host: Host, paths: string[]) => {
         await this.duringExamination()
         const existing = this.engines.find(({ name }) => name === host.name)!.paths
-        return paths.map((path) => ({ exists: existing.has(path), hasData: existing.has(path), isLocal: false }))
+        return paths.map((path) => ({
+          exists: existing.has(path),
+          hasData: existing.has(path),
+          isLocal: false,
+          network: { innerPoints: [] },
+        }))
       },
       adoptedPaths: async () => [],
       createDirectory: async (host: Host, path: string) =>
