@@ -238,13 +238,4 @@ describe('scheduled jobs', function () {
       [],
     )
   })
-
-  it('raise the format of the record only while the project has a job', async () => {
-    const formats = []
-    for (const file of [{}, { report: job() }, {}] as const) {
-      await bench.apply({ web: {}, ...file })
-      formats.push(JSON.parse((await bench.agent.client.kv.text('rollcall/deploy/projects/shop'))!).format)
-    }
-    assert.deepEqual(formats, [1, 3, 1])
-  })
 })

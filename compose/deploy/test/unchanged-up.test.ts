@@ -69,6 +69,20 @@ describe('an unchanged up', () => {
     assert.doesNotMatch(output, /every 15m/)
   })
 
+  it('does all work again after the upgrade of a host', async () => {
+    const network = bench.containerOn('host3', 'network')!
+    Object.assign(network.Labels, {
+      'com.docker.compose.project': 'rollcall',
+      'com.docker.compose.oneoff': 'False',
+      'org.opencontainers.image.title': 'rollcall/network',
+    })
+    bench.settings = { failover: true }
+    await bench.apply({ db: { volumes: ['rows:/rows'] } })
+    assertMentions(await expectShortcut(), 'up to date')
+    network.ImageID = 'sha256:upgraded'
+    assert.doesNotMatch(await bench.expect(up), /up to date/)
+  })
+
   it('repeats the warnings about ignored settings, which plan also has', async () => {
     const file = {
       report: { labels: { 'rollcall.schedule.cron': '0 3 1 * *' } },

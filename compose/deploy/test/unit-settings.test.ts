@@ -17,7 +17,6 @@ describe('x-rollcall', function () {
 
   const units = async () =>
     (await bench.agent.client.kv.list('rollcall/deploy/failover/')).value.map(({ Key }) => Key.split('/').at(-1))
-  const format = async () => JSON.parse((await bench.agent.client.kv.text('rollcall/deploy/projects/shop'))!).format
   const hasPermit = (service: string) =>
     bench.find(service)!.container.Mounts.some(({ Source }) => /permits/.test(Source))
   const changes = () => bench.engines.flatMap((engine) => engine.changes)
@@ -82,17 +81,24 @@ describe('x-rollcall', function () {
     assert.deepEqual([await bench.ownership(dataUnit), bench.helperCalls], [before, []])
   })
 
-  it('begins and ends for a running project, and keeps older plugins out meanwhile', async () => {
+  it('leaves the record in format 3, also for a project without units', async () => {
+    bench.settings = undefined
+    await bench.apply({ web: {} })
+    const text = await bench.agent.client.kv.text('rollcall/deploy/projects/shop')
+    assert.equal(JSON.parse(text!).format, 3)
+  })
+
+  it('begins and ends for a running project', async () => {
     bench.settings = { backup: '1h' }
     await bench.apply(site())
     bench.store('kept')
-    assert.deepEqual([await units(), await format(), hasPermit('db')], [[], 1, false])
+    assert.deepEqual([await units(), hasPermit('db')], [[], false])
     bench.settings = { failover: true }
     assertMentions(await bench.apply(site()), 'recreates')
-    assert.deepEqual([await units(), await format(), hasPermit('db')], [[dataUnit, 'front'], 2, true])
+    assert.deepEqual([await units(), hasPermit('db')], [[dataUnit, 'front'], true])
     bench.settings = undefined
     assertMentions(await bench.apply(site()), 'failover of db, migrate, web and worker has ended', 'front has ended')
-    assert.deepEqual([await units(), await format(), hasPermit('db'), bench.stored], [[], 1, false, 'kept kept'])
+    assert.deepEqual([await units(), hasPermit('db'), bench.stored], [[], false, 'kept kept'])
   })
 
   it('replaces the labels of a database', async () => {

@@ -99,7 +99,7 @@ async function composeOutput(args: readonly string[], input: string): Promise<{ 
   return { output, warnings: errors.trim() }
 }
 
-/** `config` checks all services, whereas other commands check only the services that they select. Older releases lack the flag that helps. */
+/** `config` checks all services, whereas other commands check only the services that they select. Some versions of Compose lack the flag that helps. */
 export const lenientConfig: typeof composeConfig = (options, words, input) =>
   composeConfig(options, words, input).catch((error) =>
     composeConfig(options, ['--no-consistency', '--no-env-resolution', ...words], input).catch(() =>

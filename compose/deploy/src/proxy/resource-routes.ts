@@ -130,7 +130,7 @@ async function removeVolume(context: ProxyContext, call: Call, name = ''): Promi
   call.send(204)
 }
 
-/** The records of release 0.6.0 do not tell. */
+/** Asks the Compose file, or else the containers, because the volume's record may lack `isPerHost`. */
 export function isPerHostVolume(
   { deployments: { announcement } }: ProxyContext,
   deployment: LockedProject | undefined,

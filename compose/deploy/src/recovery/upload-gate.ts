@@ -1,5 +1,5 @@
 /**
- * A proxy in front of rest-server that answers the uploads to some repositories with status 507, which every release of a sender reports
+ * A proxy in front of rest-server that answers the uploads to some repositories with status 507, which the sender reports
  * as a full disk. rest-server has only one limit for all repositories. A refused sender can still read, and remove its lock.
  */
 import { once } from 'node:events'

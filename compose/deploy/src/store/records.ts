@@ -6,6 +6,8 @@
 
 import { type Client, type KvOperation, textOf, UnexpectedAnswer } from 'registry/client'
 import { during } from '../engine/activities.ts'
+import { migratedProject, projectFormat } from '../migrations/project-records.ts'
+import { exposesOptions } from '../migrations/volume-records.ts'
 import { messageOf, PluginError, Refusal } from '../model/errors.ts'
 import { followTakeover } from '../model/failover/failover-records.ts'
 import type { ProjectRecord, VolumeRecord } from '../model/project-record.ts'
@@ -16,10 +18,6 @@ import { projectSchema, volumeSchema } from './record-schemas.ts'
 import { recordedRequest } from './volume-options.ts'
 
 export const prefix = 'rollcall/deploy/'
-/** The record of a project with units has this format, so that a plugin that would break the units refuses to change the project. */
-const unitRecordFormat = 2
-/** The same for a project with scheduled jobs, which an older plugin would start. */
-const jobRecordFormat = 3
 
 export const lockKey = (project: string): string => `${prefix}locks/${project}`
 
@@ -50,11 +48,12 @@ export async function writeUnderLock(
   session: string,
   Key: string,
   record: object,
+  format: number = storedFormat,
 ): Promise<void> {
   const isEmpty = Object.values(record).every((field) => ['{}', '[]', undefined].includes(JSON.stringify(field)))
   const write: KvOperation = isEmpty
     ? { Verb: 'delete', Key }
-    : { Verb: 'set', Key, Value: Buffer.from(format(record)).toString('base64') }
+    : { Verb: 'set', Key, Value: Buffer.from(JSON.stringify({ format, ...record })).toString('base64') }
   const check: KvOperation = { Verb: 'check-session', Key: lockKey(project), Session: session }
   const result = await inRegistry(() => repeatingOnce(() => kv.transact([check, write])))
   if ('errors' in result) {
@@ -83,7 +82,7 @@ export class Records {
   /** Includes the takeovers since the record was saved, and records the volumes on their new hosts. Needs a quorum. */
   async project(name: string): Promise<ProjectRecord> {
     const text = await inRegistry(() => this.#registry.kv.text(`${prefix}projects/${name}`, { consistent: true }))
-    const record = text === undefined ? emptyProjectRecord() : parse<ProjectRecord>('project', name, text)
+    const record = text === undefined ? emptyProjectRecord() : parseProject(name, text)
     for (const { owner, volumes } of await this.#followTakeovers(name, record, 'consistent'))
       for (const volume of volumes)
         await this.changeVolume(
@@ -95,35 +94,22 @@ export class Records {
 
   /** Works without a quorum, and may be outdated. */
   async projects(): Promise<RecordMap<ProjectRecord>> {
-    const records = await this.#list<ProjectRecord>('project', { stale: true })
+    const records = await this.#list('projects', parseProject, { stale: true })
     for (const [name, record] of records) await this.#followTakeovers(name, record, 'stale')
     return records
   }
 
-  /** With `consistent`, also removes the options that release 0.6.0 has stored. */
+  /** With `consistent`, also removes any options from the registry. */
   async volumes(freshness: 'stale' | 'consistent'): Promise<RecordMap<VolumeRecord>> {
-    const records = await this.#list<VolumeRecord>('volume', { [freshness]: true })
-    for (const [name, { request }] of freshness === 'consistent' ? records : [])
-      if (recordedRequest(request) !== request) await this.changeVolume(name, (record) => record)
+    const records = await this.#list('volumes', parseVolume, { [freshness]: true })
+    for (const [name, record] of freshness === 'consistent' ? records : [])
+      if (exposesOptions(record)) await this.changeVolume(name, (stored) => stored)
     return records
   }
 
   /** Fails unless the session still holds the project's lock. */
   saveProject(name: string, record: ProjectRecord, session: string): Promise<void> {
-    const hasUnits =
-      Object.values(record.services).some(({ failoverSettings }) => failoverSettings) ||
-      Object.values(record.failovers ?? {}).some(({ members }) => members)
-    return writeUnderLock(
-      this.#registry,
-      name,
-      session,
-      `${prefix}projects/${name}`,
-      record.scheduledJobs
-        ? { format: jobRecordFormat, ...record }
-        : hasUnits
-          ? { format: unitRecordFormat, ...record }
-          : record,
-    )
+    return writeUnderLock(this.#registry, name, session, `${prefix}projects/${name}`, record, projectFormat)
   }
 
   /** Projects can share a volume, so its record is changed with check-and-set. `change` returns undefined to delete the record. */
@@ -134,8 +120,9 @@ export class Records {
       for (;;) {
         const { value: pair } = await kv.get(key, { consistent: true })
         const before = pair && textOf(pair)
-        const record = change(before === undefined ? undefined : parse('volume', name, before))
-        const after = record && format({ ...record, request: recordedRequest(record.request) })
+        const record = change(before === undefined ? undefined : parseVolume(name, before))
+        const after =
+          record && JSON.stringify({ format: storedFormat, ...record, request: recordedRequest(record.request) })
         const cas = pair?.ModifyIndex ?? 0
         if (after === before) return
         if (await (after === undefined ? kv.delete(key, { cas }) : kv.put(key, after, { cas }))) return
@@ -156,13 +143,17 @@ export class Records {
       .map(([, { owner, volumes }]) => ({ owner, volumes }))
   }
 
-  async #list<T>(kind: RecordKind, options: { stale?: boolean; consistent?: boolean }): Promise<RecordMap<T>> {
-    const folder = `${prefix}${kind}s/`
+  async #list<T>(
+    kind: 'projects' | 'volumes',
+    parse: (name: string, text: string) => T,
+    options: { stale?: boolean; consistent?: boolean },
+  ): Promise<RecordMap<T>> {
+    const folder = `${prefix}${kind}/`
     const records = new RecordMap<T>()
     for (const pair of (await inRegistry(() => this.#registry.kv.list(folder, options))).value) {
       const name = pair.Key.slice(folder.length)
       try {
-        records.set(name, parse(kind, name, textOf(pair)))
+        records.set(name, parse(name, textOf(pair)))
       } catch (error) {
         if (!(error instanceof Refusal)) throw error
         records.faults.set(name, error)
@@ -172,19 +163,21 @@ export class Records {
   }
 }
 
-type RecordKind = 'project' | 'volume'
-
-const format = (record: object): string => JSON.stringify({ format: storedFormat, ...record })
-
-function parse<T>(kind: RecordKind, name: string, text: string): T {
-  const schema = kind === 'project' ? projectSchema(name) : volumeSchema(name)
-  const advice = `Restore or delete the key ${prefix}${kind}s/${name} with \`registry kv\`.`
-  const { format: _, ...record } = storedJson<{ format: number }>(
-    text,
-    schema,
-    `the record of ${kind} ${name}`,
-    advice,
-    kind === 'project' ? jobRecordFormat : storedFormat,
-  )
-  return record as T
+function parseProject(name: string, text: string): ProjectRecord {
+  const place = `the record of project ${name}`
+  return migratedProject(storedJson(text, projectSchema(name), place, repairAdvice(`projects/${name}`), projectFormat))
 }
+
+function parseVolume(name: string, text: string): VolumeRecord {
+  const place = `the record of volume ${name}`
+  const advice = repairAdvice(`volumes/${name}`)
+  const { format: _, ...record } = storedJson<VolumeRecord & { format: number }>(
+    text,
+    volumeSchema(name),
+    place,
+    advice,
+  )
+  return record
+}
+
+const repairAdvice = (key: string): string => `Restore or delete the key ${prefix}${key} with \`registry kv\`.`

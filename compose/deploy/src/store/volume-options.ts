@@ -9,9 +9,8 @@ import { filterQuery } from '../engine/filters.ts'
 import type { Hosts } from '../engine/hosts.ts'
 import type { Volume } from '../model/docker-shapes.ts'
 import { storedFormat, storedJson } from '../model/stored-json.ts'
+import { hasOptions, holderName, idOption } from '../model/volume-requests.ts'
 
-/** Release 0.6.0 passes recorded options to Docker. Docker rejects this option instead of creating a volume without the real options. */
-const idOption = 'upgrade-docker-rollcall'
 const requestLabel = 'rollcall.deploy.volume'
 
 export class VolumeOptions {
@@ -54,21 +53,9 @@ export class VolumeOptions {
   }
 }
 
-/** Whether the request has more than a name and labels. */
-export function hasOptions({ Name: _name, Labels: _labels, Driver, DriverOpts, ...others }: Volume): boolean {
-  return (
-    (Driver || 'local') !== 'local' || Object.keys(DriverOpts ?? {}).length > 0 || Object.values(others).some(Boolean)
-  )
-}
-
 /** Returns the same object if the request is fit for the registry. */
 export function recordedRequest(request: Volume): Volume {
   if (!hasOptions(request) || holderName(request) !== undefined) return request
   const { Name, Driver = 'local', Labels = null } = request
   return { Name, Driver, Labels, DriverOpts: { [idOption]: randomBytes(8).toString('hex') } }
-}
-
-function holderName({ Name, DriverOpts }: Volume): string | undefined {
-  const id = DriverOpts?.[idOption] ?? ''
-  return /^[0-9a-f]{16}$/.test(id) ? `${Name}.rollcall-options-${id}` : undefined
 }

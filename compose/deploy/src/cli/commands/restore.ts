@@ -67,7 +67,7 @@ export async function restore(cluster: Cluster, args: string[], resources = reso
     const mirror =
       concernsUnit && at === undefined && (await describeNewerMirror(resources, deployment.recovery, state))
     if (mirror) deployment.warn(`${mirror}. To use the mirror, run "docker rollcall failover ${project}" instead.`)
-    // Release 0.7.0 has recorded only the time of its choice.
+    // If the record does not name the chosen backups, their time identifies them.
     const resumedAt = unfinished && Date.parse(unfinished.at)
     const plan = await planRestore(resources, deployment, {
       service,

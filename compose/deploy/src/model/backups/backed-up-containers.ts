@@ -22,8 +22,8 @@ export interface BackedUpContainers {
   volumes: InspectedVolume[]
   /** The directory in the snapshot for each read-only mount, by its path in the project. */
   files: Record<string, string>
-  /** Of all services of the project on the host. Release 0.8.0 describes only `containers`. */
-  states?: Record<string, RunState> | undefined
+  /** Of all services of the project on the host. */
+  states: Record<string, RunState>
 }
 
 /** In a snapshot. The directory of a mount never begins with a dot. */

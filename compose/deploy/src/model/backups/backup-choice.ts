@@ -24,7 +24,7 @@ interface StoredData {
   name: string
   /** The path of the data within that directory, with a leading slash; usually ''. */
   subpath: string
-  /** Undefined in format 1. */
+  /** Undefined for a backup without a counter. */
   identity: DataIdentity | undefined
 }
 

@@ -48,11 +48,11 @@ function isNewer(one: Backup, other: Backup, now: Millis): boolean {
   if (one.otherCluster !== other.otherCluster)
     return one.otherCluster === undefined || (other.otherCluster !== undefined && one.at > other.at)
   if (one.counter === undefined && other.counter === undefined) return one.at > other.at
-  // During a rolling upgrade, the data can move to an older host, whose backups have no counter.
+  // A backup without a counter is the newer backup only if both its epoch and its time say so.
   if (one.counter === undefined) return one.epoch > other.epoch && one.at > other.at && one.at <= now + clockTolerance
   if (other.counter === undefined) return !isNewer(other, one, now)
   const isAhead = newestFirst(one, other) < 0
-  // Release 0.7.0 gave different epochs to services that share data.
+  // The epochs of two services can contradict the counter of their host.
   return one.host === other.host && isAhead !== one.counter > other.counter ? one.at > other.at : isAhead
 }
 

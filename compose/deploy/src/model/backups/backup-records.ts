@@ -18,7 +18,7 @@ export interface BackupAssignment extends Omit<DataSet, 'project'> {
   hash: string
   /** Changes whenever the receiver needs other images. */
   sentImages?: string | undefined
-  /** `TARGET=SOURCE` for each mount that may hold data. Undefined if release 0.7.0 has made the assignment. */
+  /** `TARGET=SOURCE` for each mount that may hold data. If undefined, the mounts of the service's containers count. */
   mounts?: string[] | undefined
   /** `TARGET=MODE` for each of these mounts that has a mode. */
   modes?: string[] | undefined

@@ -61,7 +61,7 @@ function isRemoved(
   { record, volumes }: RemovalFacts,
 ): boolean {
   if ([wholeProject, service].some((name) => epoch <= (record.discardedBackups?.[name] ?? 0))) return true
-  // Older plugins, and `docker volume rm`, leave their traces only in the records of named volumes.
+  // `docker volume rm` leaves its traces only in the records of named volumes.
   const isRemovedVolume = (name: string): boolean => {
     const volume = volumes.get(name)
     if (volume === undefined) return record.services[service]?.volumes.includes(name) === true

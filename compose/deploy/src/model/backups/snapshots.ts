@@ -1,6 +1,6 @@
 /**
  * A backup consists of one restic snapshot for each service that was frozen, with one directory for each mount. The tags describe the
- * snapshot, so a list needs no download. Format 2 only adds tags and directories, so release 0.7.0 reads it as format 1. Pure.
+ * snapshot, so a list needs no download. Snapshots are immutable, and only `snapshotOf` reads their tags. Pure.
  */
 import { unescape as percentDecoded } from 'node:querystring'
 import { parseRfc3339 } from 'registry/go-time'
@@ -16,12 +16,12 @@ export interface DataIdentity {
   isNew: boolean
 }
 
-/** What format 2 adds. */
+/** A snapshot without a counter has none of these facts, and describes no containers. */
 interface MomentFacts {
   /** Counts the backups of the project on `host`. Equal for the services that were frozen together. */
   counter: number
   host: string
-  /** '' until a current plugin has given the cluster an ID. */
+  /** '' until the plugin has given the cluster an ID. */
   cluster: string
   interval: Millis
   /** All services of the project that had backups, on any host, including those that were lost with their host. */

@@ -32,7 +32,7 @@ export interface Workload {
 /** A project counts for the owner and the standby of the unit with its data. */
 export interface ProjectLoad extends Workload {
   unsuitableHosts: readonly string[]
-  /** `unknown` until this release has deployed or protected the project. */
+  /** `unknown` until a deployment or `protect` has recorded the binding. */
   binding: HostBinding | 'unknown'
 }
 

@@ -227,7 +227,7 @@ export class ProjectBackups {
     for (const { host } of outdated) (await recovery.clientOf(host).catch(() => undefined))?.prepare()
     const settings = version > 0 ? await readSettings(recovery, version) : undefined
     if (settings && settings.cluster === undefined) {
-      // Release 0.7.0 gave the cluster no ID.
+      // Any change of the settings gives the cluster its ID.
       await changeSettings(resources, recovery)
       return this.#writePlans(data, standbys)
     }

@@ -123,7 +123,7 @@ async function backedUpImages(resources: Resources, deployment: LockedProject): 
   if (faults.length > 0) throw new Refusal(`cannot tell which images the backups need: ${faults[0]}`)
   const versions = new ServiceVersions(resources, deployment)
   const known: Record<string, string[]> = {}
-  // A backup of format 1 names no image.
+  // A backup without a counter names no image.
   const described = backups.filter(({ counter }) => counter !== undefined)
   for (const [key, group] of Map.groupBy(
     described,

@@ -53,7 +53,7 @@ export class Adoptions {
       await this.#resources.files.createDirectory(host, this.#markerOf(directory))
   }
 
-  /** Version 0.6.0 leaves no marker, but its manifest names the paths that have received files. */
+  /** A deployment that did not reach its end has left no marker, but the manifest names the paths that have received files. */
   async #isConfirmedByHost(host: Host, directory: string, mounts: readonly ProjectMount[]): Promise<boolean> {
     const { files } = this.#resources
     if (this.#isInUse(host.name, directory)) return true

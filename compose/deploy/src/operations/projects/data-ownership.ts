@@ -171,29 +171,25 @@ function sharedName(input: OwnershipInput, mount: Mount, own: readonly Use[]): F
 }
 
 function dataUses(project: string, record: ProjectRecord, volumes: OwnershipInput['volumes']): Use[] {
-  // Release 0.6.0 has the directory only in the labels of containers.
-  const labelled = composeIdentity(record.containers[0]?.Labels ?? null)?.directory
-  return Object.entries(record.services).flatMap(
-    ([service, { directory = labelled, checkout, paths, volumes: names }]) => {
-      const items = [
-        ...Object.entries(paths),
-        ...names.map((name) => [`volume:${name}`, Object.keys(volumes.get(name)?.hosts ?? {})] as const),
-      ]
-      return items.flatMap(([key, hosts]) =>
-        hosts.map((host): Use => {
-          const [kind, name] = key.split(/:(.*)/s) as [Use['kind'], string]
-          const adoptedDirectory = record.adoptedDirectories[host]
-          const place =
-            kind === 'project'
-              ? pathOnHost({ project, adoptedDirectory }, { path: name, isData: true })
-              : kind === 'path'
-                ? name
-                : `the volume ${name}`
-          return { project, service, directory, checkout, kind, name, host, place }
-        }),
-      )
-    },
-  )
+  return Object.entries(record.services).flatMap(([service, { directory, checkout, paths, volumes: names }]) => {
+    const items = [
+      ...Object.entries(paths),
+      ...names.map((name) => [`volume:${name}`, Object.keys(volumes.get(name)?.hosts ?? {})] as const),
+    ]
+    return items.flatMap(([key, hosts]) =>
+      hosts.map((host): Use => {
+        const [kind, name] = key.split(/:(.*)/s) as [Use['kind'], string]
+        const adoptedDirectory = record.adoptedDirectories[host]
+        const place =
+          kind === 'project'
+            ? pathOnHost({ project, adoptedDirectory }, { path: name, isData: true })
+            : kind === 'path'
+              ? name
+              : `the volume ${name}`
+        return { project, service, directory, checkout, kind, name, host, place }
+      }),
+    )
+  })
 }
 
 /** The read-only copies, which exist as long as their containers. */

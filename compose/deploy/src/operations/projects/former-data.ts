@@ -39,7 +39,7 @@ export async function recordFormerData(
     const declared = dataMounts.flatMap((each) => (each.service === service ? each.key : []))
     const current = union(declared, keysOf(containersOf(state), service))
     mountedKeys.set(service, current)
-    // An older record has only these lists, which include the mounts of `run --volume`.
+    // Until an `up` has recorded `dataKeys`, the record has only these lists, which include the mounts of `run --volume`.
     const known = dataKeys ?? (before.length > 0 ? [] : [...volumes.map(volumeKey), ...Object.keys(paths)])
     for (const key of union(known, keysOf(before, service)).filter((each) => !current.includes(each)))
       for (const host of paths[key] ?? (await hostsOfVolume(resources, key)))

@@ -123,7 +123,7 @@ async function imageNotes(reader: ServiceVersions, plan: RestorePlan, current: r
   return notes
 }
 
-/** A backup of format 1 knows only the number of its revision. */
+/** A backup without a counter knows only the number of its revision. */
 function revisionNotes(
   { backups = {} }: ProjectRecord,
   { restored }: RestorePlan,

@@ -1,4 +1,4 @@
-/** Restored data belongs to the host name that its container had at the backup. A backup of format 1 does not have that name. */
+/** Restored data belongs to the host name that its container had at the backup. A backup without a counter does not have that name. */
 import { sourcesOf } from '../../model/backups/backed-up-containers.ts'
 import type { Backup } from '../../model/backups/backup-order.ts'
 import { hostnameToKeep } from '../../model/hostnames.ts'

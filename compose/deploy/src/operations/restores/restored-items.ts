@@ -78,7 +78,7 @@ export async function locateData(
   return [...found.values()]
 }
 
-/** A backup of format 1 does not name its data, so only the containers and the record tell which other services may have backed the data up. */
+/** A backup without a counter does not name its data, so only the containers and the record tell which other services may have backed the data up. */
 function otherMountsOf(state: ProjectState, { key, host, item, services }: LocatedData): WantedData['mounts'] {
   const sharing = containersOf(state).flatMap(({ host: name, container }) =>
     (container.Mounts ?? []).flatMap(({ Name, Source, Destination }) =>

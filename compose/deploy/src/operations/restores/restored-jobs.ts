@@ -90,15 +90,7 @@ async function statesInBackups(
   const all = plan.restored.map(({ choice }) => choice.backup)
   for (const backup of union(backupsOf(plan, service), all)) {
     const [version] = (await reader.inBackup(backup)).values()
-    const { containers = [], states = {} } = version?.backedUp?.content ?? {}
-    const described = Map.groupBy(
-      containers.map(({ summary }) => summary),
-      serviceOf,
-    )
-    const found = new Map([
-      ...[...described].map(([name, own]): [string, RunState] => [name, runStateOf(own)]),
-      ...Object.entries(states),
-    ])
+    const found = new Map(Object.entries(version?.backedUp?.content.states ?? {}))
     if (found.has(service)) return found
   }
   return new Map()

@@ -2,6 +2,7 @@
 import { splitPhase } from 'registry/replacements'
 import * as z from 'zod/mini'
 import type { Host } from '../../engine/hosts.ts'
+import { migratedContainers } from '../../migrations/backed-up-containers.ts'
 import type { BackedUpContainers } from '../../model/backups/backed-up-containers.ts'
 import { type Backup, timeText } from '../../model/backups/backup-order.ts'
 import { isSystemPath } from '../../model/data-places.ts'
@@ -103,7 +104,7 @@ export class ServiceVersions {
     return undefined
   }
 
-  /** Empty for a backup of format 1. */
+  /** Empty for a backup without a counter, which describes no containers. */
   inBackup(backup: Backup): Promise<Versions> {
     const versions =
       this.#read.get(backup) ??
@@ -130,7 +131,7 @@ export class ServiceVersions {
     return this.#versionsOf(
       host,
       backup,
-      storedJson(text, schema, 'its list of containers', 'Choose another backup with --at'),
+      migratedContainers(storedJson(text, schema, 'its list of containers', 'Choose another backup with --at')),
     )
   }
 

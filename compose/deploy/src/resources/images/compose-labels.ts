@@ -1,7 +1,7 @@
 /**
  * Compose recreates a container if an image's ID differs from the ID in the container's labels. One version has different IDs on different
  * hosts, so the proxy makes the two IDs equal exactly if the container runs its project's version. Compose 2.31 and newer inspect the images
- * first, and get adjusted labels. Older releases list the containers first, and get an adjusted ID. Other clients see the facts.
+ * first, and get adjusted labels. Earlier versions of Compose list the containers first, and get an adjusted ID. Other clients see the facts.
  */
 import { hash } from 'node:crypto'
 import { parseFilters } from '../../engine/filters.ts'

@@ -39,7 +39,7 @@ export async function plannedVersion(
     choice.sources.some(({ value }) => digestsOf(value).length > 0) &&
     !choice.sources.some(({ host }) => hosts.includes(host.name))
   if (!isLeftover) return choice
-  // Release 0.6.0 recorded no versions. If that release took the project down, another host's copy may be older than the project's data.
+  // The image has no recorded version. If the project has run and is down, another host's copy may be older than the project's data.
   const record = (await records.projects()).get(planned.project.name)
   const hasRun =
     record?.containers.length === 0 && servicesWith(planned, facts.name).some((each) => each in record.services)

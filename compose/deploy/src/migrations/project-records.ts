@@ -1,0 +1,25 @@
+/**
+ * Reads the project records of all releases. Up to release 0.9.0, the format told which plugins could change the project: 1 for any plugin,
+ * 2 with units, and 3 with scheduled jobs. All three formats have the same fields. Pure.
+ */
+import { composeIdentity } from '../model/labels.ts'
+import type { ProjectRecord } from '../model/project-record.ts'
+
+/** The format of all new records. */
+export const projectFormat = 3
+
+export function migratedProject({ format: _, ...record }: ProjectRecord & { format: number }): ProjectRecord {
+  return withDirectories(record)
+}
+
+/** Release 0.6.0 has the project directory only in the labels of the containers. */
+function withDirectories(record: ProjectRecord): ProjectRecord {
+  const services = Object.entries(record.services)
+  const identities = record.containers.flatMap(({ Labels }) => composeIdentity(Labels) ?? [])
+  if (identities.length === 0 || services.some(([, { directory }]) => directory !== undefined)) return record
+  const located = services.map(([name, service]) => {
+    const identity = identities.find((each) => each.service === name) ?? identities[0]
+    return [name, { ...service, directory: identity?.directory }]
+  })
+  return { ...record, services: Object.fromEntries(located) }
+}
