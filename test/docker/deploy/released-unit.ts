@@ -1,6 +1,6 @@
 /**
  * A site with `x-rollcall`, a scheduled job and alerts, on hosts that the npm package of the previous release has set up. The recorder
- * and the upgrade test share this project. `web` stores uploads in a write-once volume, `db` is Redis, and the job `report` appends a line to
+ * and the upgrade tests share this project. `web` stores uploads in a write-once volume, `db` is Redis, and the job `report` appends a line to
  * ./reports/runs.
  */
 import assert from 'node:assert/strict'
@@ -95,6 +95,28 @@ export class ReleasedUnit extends Project {
   /** The names of the uploads, as a visitor sees them. */
   uploads(): string[] {
     return JSON.parse(this.cluster.visit('/uploads').stdout)
+  }
+
+  /** Runs the work under visitors, and asserts that the site then has every acknowledged upload. */
+  async assertLossless(work: () => Promise<unknown>): Promise<void> {
+    const visits = await this.cluster.withVisitors(
+      async (untilServed) => {
+        await work()
+        await untilServed()
+      },
+      { rate: 5, pathPrefix: '/upload/' },
+    )
+    const uploads = new Set(this.uploads())
+    assert.deepEqual(
+      visits.filter(({ at, failure }) => failure === '' && !uploads.has(`${at}`)),
+      [],
+    )
+  }
+
+  /** The job's runs, which Redis counts. */
+  runCount(): number {
+    const owner = this.ownership().owner as HostName
+    return Number(this.cluster.hosts.type(owner, `docker exec ${this.name}-db-1 redis-cli get reports`))
   }
 
   ownership(): Ownership {

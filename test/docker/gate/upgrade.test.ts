@@ -1,4 +1,4 @@
-/** Today's package upgrades the hosts that the last release has set up, and takes over their site. The tests build on each other. */
+/** Today's package upgrades the hosts that the previous release has set up, and takes over their site. The tests build on each other. */
 import assert from 'node:assert/strict'
 import type { JobState } from 'registry/scheduled-jobs'
 import { rollcallVersion } from 'registry/versions'
@@ -9,14 +9,12 @@ import { mirrorOn } from '../failover/mirror.ts'
 import { type HostName, names, skipAfterFailure, until } from '../hosts.ts'
 import { LaptopCluster } from '../laptop-cluster.ts'
 
-describe('an upgrade from the last release', () => {
+describe('an upgrade from the previous release', () => {
   const cluster = new LaptopCluster('last-release')
   const { hosts } = cluster
   const site = new ReleasedUnit(cluster)
   const owner = () => site.ownership().owner as HostName
   const inDatabase = (words: string) => hosts.type(owner(), `docker exec shop-db-1 sh -ec '${words}'`)
-  /** The job's runs, which Redis counts. */
-  const runCount = () => Number(inDatabase('redis-cli get reports'))
   const jobState = (): JobState =>
     JSON.parse(cluster.network.registry('host1', 'kv get rollcall/deploy/jobs/shop/report').stdout)
   let releasedJob: JobState
@@ -28,22 +26,6 @@ describe('an upgrade from the last release', () => {
   skipAfterFailure()
   before(() => site.setUpHosts())
   after(() => cluster.stop())
-
-  /** Runs the work under visitors, and asserts that the site then has every acknowledged upload. */
-  async function assertLossless(work: () => Promise<unknown>): Promise<void> {
-    const visits = await cluster.withVisitors(
-      async (untilServed) => {
-        await work()
-        await untilServed()
-      },
-      { rate: 5, pathPrefix: '/upload/' },
-    )
-    const uploads = new Set(site.uploads())
-    assert.deepEqual(
-      visits.filter(({ at, failure }) => failure === '' && !uploads.has(`${at}`)),
-      [],
-    )
-  }
 
   /** The inodes and the times of creation of the large file in a mirror, which change if the file is sent again. */
   function tableInMirror(host: HostName): string {
@@ -61,7 +43,7 @@ describe('an upgrade from the last release', () => {
     await site.untilMirrored()
     const { takeovers, standby } = site.ownership()
     const table = tableInMirror(standby as HostName)
-    await assertLossless(() => cluster.operate(`docker rollcall host upgrade --yes ${host}`))
+    await site.assertLossless(() => cluster.operate(`docker rollcall host upgrade --yes ${host}`))
     assert.deepEqual(services(), servicesBefore)
     assert.deepEqual(site.ownership().takeovers, takeovers)
     await site.untilMirrored()
@@ -74,7 +56,7 @@ describe('an upgrade from the last release', () => {
     const identityBefore = identity()
     await site.untilMirrored()
     const { standby } = site.ownership()
-    await assertLossless(() => cluster.operate('docker rollcall failover --yes shop'))
+    await site.assertLossless(() => cluster.operate('docker rollcall failover --yes shop'))
     assert.equal(owner(), standby)
     assert.equal(identity(), identityBefore)
   }
@@ -116,8 +98,8 @@ describe('an upgrade from the last release', () => {
   })
 
   it('keeps the schedule and the runs of the job, and has run no time twice', async () => {
-    const before = runCount()
-    await until('the job runs', () => runCount() > before)
+    const before = site.runCount()
+    await until('the job runs', () => site.runCount() > before)
     const { since, usedTimes, runs } = jobState()
     assert.equal(since, releasedJob.since)
     assert.equal(usedTimes[0]?.[0], releasedJob.usedTimes[0]?.[0])
