@@ -2,10 +2,11 @@
  * The servers whose data directories are recorded for each release. A Raft log names the addresses of its servers, so these servers
  * always have the same loopback addresses, and only one `StoredCluster` exists on a machine at a time.
  */
-import { execFileSync } from 'node:child_process'
+import assert from 'node:assert/strict'
+import { execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { createServer, type Server } from 'node:net'
+import { type FileHandle, mkdir, open } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { constants, zstdCompressSync, zstdDecompressSync } from 'node:zlib'
@@ -27,6 +28,8 @@ export interface StoredContent {
   content: Content
 }
 
+/** The same for all clones and users, whatever TMPDIR is. */
+const lockDirectory = '/tmp/rollcall-stored-cluster'
 const addressOf = (number: number): string => `127.251.0.${number}`
 
 export class StoredCluster implements AsyncDisposable {
@@ -35,22 +38,22 @@ export class StoredCluster implements AsyncDisposable {
   token: string | undefined
   readonly #layout: Layout
   readonly #folder = mkdtempSync(join(tmpdir(), 'rollcall-stored-'))
-  readonly #reservation: Server
+  readonly #lock: FileHandle
 
   /** Waits until no other process uses the addresses. */
   static async create(layout: Layout, token?: string): Promise<StoredCluster> {
-    const reserve = async () => {
-      const server = createServer().listen(8299, addressOf(1))
-      await once(server, 'listening')
-      return server
-    }
-    return new StoredCluster(layout, token, await until('the addresses of the recordings', reserve))
+    await mkdir(lockDirectory, { recursive: true })
+    const lock = await open(lockDirectory)
+    // The lock belongs to the open directory, so it outlasts the command.
+    const [status] = await once(spawn('flock', ['0'], { stdio: [lock.fd, 'ignore', 'inherit'] }), 'exit')
+    assert.equal(status, 0)
+    return new StoredCluster(layout, token, lock)
   }
 
-  private constructor(layout: Layout, token: string | undefined, reservation: Server) {
+  private constructor(layout: Layout, token: string | undefined, lock: FileHandle) {
     this.#layout = layout
     this.token = token
-    this.#reservation = reservation
+    this.#lock = lock
     const host = (number: number) => new Host(`host${number}`, addressOf(number), this.#folder)
     this.hosts = layout === 'three-servers' ? [host(1), host(2), host(3)] : [host(1)]
   }
@@ -100,6 +103,6 @@ export class StoredCluster implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     await this.kill()
     rmSync(this.#folder, { recursive: true })
-    await this.#reservation[Symbol.asyncDispose]()
+    await this.#lock.close()
   }
 }
