@@ -114,6 +114,8 @@ type Answers = Record<string, string>
 async function answersOf(host: Host): Promise<Answers> {
   const answers = reads.map(async (path) => {
     const told = (await ask(host, 'GET', path))
+      // Each start of a leader adds an entry to the log.
+      .replace(/,"LastIndex":\d+/g, '')
       .replace(/"Output":"(?!slow)([^"\\]|\\.)*"/g, '"Output"')
       .replace(/("Output",(?:[^{}]|\{\})*?"ModifyIndex"):\d+/g, '$1')
     return [path, told.replace(/[A-Za-z0-9+/=]{100,}/g, (long) => `${long.length} characters, CRC ${crc32(long)}`)]
