@@ -12,6 +12,7 @@ import { gzipSync } from 'node:zlib'
 import { build } from 'esbuild'
 import { rollcallVersion } from '../../registry/src/api/versions.ts'
 import { newestFormat } from '../../registry/src/format-versions.ts'
+import { presentAgent } from '../../registry/test/processes/program.ts'
 import { answers, containersRegistered, labelsRegistered, settingsShown } from './behaviour.ts'
 import { recordTypes } from './package-types.ts'
 import { recordAgents } from './record-agents.ts'
@@ -52,8 +53,7 @@ shell(
 )
 // The npm package, with which `test/docker/deploy/released-unit.ts` sets up hosts.
 shell('"$1" scripts/packages/npm-package.ts "$2" && mv "$2"/rollcall-*.tgz "$2/package.tgz"', process.execPath, folder)
-const agent = join(root, 'dist/registry.mjs')
-for (const [name, scenario] of Object.entries(scenarios)) write(name, await play(scenario, agent))
+for (const [name, scenario] of Object.entries(scenarios)) write(name, await play(scenario, presentAgent))
 await recordAgents(join(folder, 'agents'))
 for (const release of releases) if (release.commit !== commit) keepOnlyStoredData(release.commit)
 process.exit(0)
