@@ -50,7 +50,7 @@ export const plantedBugs: Record<string, PlantedBug> = {
     foundBy: 'failover',
   },
   'mirror: a round of the former plan arms the standby': {
-    file: 'recovery/failover/unit-standby.ts',
+    file: 'recovery/failover/standby-copies.ts',
     find: 'moment?.plan === this.#plan.id && moment.epoch === epoch ? moment.at : undefined',
     replace: 'moment?.at',
     foundBy: 'failover',

@@ -53,7 +53,7 @@ export function failoverLabelFaults(key: string, labels: Labels): string[] {
 }
 
 /** The times of a standby's usable copies, by its wall clock. */
-interface StandbyCopies {
+interface CopyTimes {
   mirrorAt: Millis | undefined
   backupAt: Millis | undefined
   /** As `hasMirror` of the plan. */
@@ -68,7 +68,7 @@ interface StandbyCopies {
 export function dataObstacle(
   host: string,
   lossMax: Millis,
-  { mirrorAt = -Infinity, backupAt = -Infinity, mayHaveMirror }: StandbyCopies,
+  { mirrorAt = -Infinity, backupAt = -Infinity, mayHaveMirror }: CopyTimes,
   writesEnd: Millis,
   now: Millis,
 ): string {

@@ -34,11 +34,11 @@ import { RoleFile, type UnitState } from './role-file.ts'
 import type { RunningHosts } from './running-hosts.ts'
 import { ShareChecks } from './share-checks.ts'
 import { StandbyChecks } from './standby-checks.ts'
+import { StandbyCopies } from './standby-copies.ts'
 import { Takeover } from './takeover.ts'
 import { UnitContainers } from './unit-containers.ts'
 import { UnitFence } from './unit-fence.ts'
 import { type RoundTarget, UnitRounds } from './unit-rounds.ts'
-import { UnitStandby } from './unit-standby.ts'
 
 export interface UnitServices {
   link: HeartbeatLink
@@ -86,7 +86,7 @@ export class FailoverUnit {
   readonly #takeover: Takeover
   readonly #tickListeners = new Set<() => void>()
   /** Undefined for a unit without data. */
-  readonly #standby: UnitStandby | undefined
+  readonly #standby: StandbyCopies | undefined
   /** The ownership under which this host accepts rounds. */
   #mirrored: Ownership | undefined
   #mayHaveMirror = true
@@ -113,7 +113,7 @@ export class FailoverUnit {
     this.machine = new OwnershipMachine(pairing, this.#state, context.clock())
     this.#containers = new UnitContainers(context, plan, this.#state, stored?.plan === id && 'stopped' in stored)
     this.#fence = new UnitFence(context, this.#steps, plan, this.#state)
-    this.#standby = data && new UnitStandby(context, services.callWorker, { ...plan, data })
+    this.#standby = data && new StandbyCopies(context, services.callWorker, { ...plan, data })
     this.rounds =
       data && plan.hasMirror
         ? new UnitRounds(context, { ...services, steps: this.#steps }, { ...plan, data })

@@ -9,7 +9,7 @@ import type { CallWorker } from '../worker-process.ts'
 import { handoverIndexOf } from './former-owner.ts'
 import type { PeerState } from './heartbeats.ts'
 
-export class UnitStandby {
+export class StandbyCopies {
   readonly #context: FailoverContext
   readonly #callWorker: CallWorker
   readonly #plan: PlanWithData
