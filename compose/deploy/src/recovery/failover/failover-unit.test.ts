@@ -26,7 +26,7 @@ class Pair {
     for (const end = this.now + seconds * 1000; this.now < end; check()) {
       this.now += 250
       for (const { unit } of Object.values(this.hosts)) {
-        unit.observe(this.#pair() as never, this.index, this.now)
+        unit.key.observe(this.#pair() as never, this.index, this.now)
         unit.tick()
       }
       await setImmediate()

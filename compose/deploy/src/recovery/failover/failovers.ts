@@ -10,8 +10,9 @@ import type { BackupChange } from '../../model/backups/recovery-plan.ts'
 import { messageOf } from '../../model/errors.ts'
 import { isHandedOverAtShutdown } from '../../model/failover/failover-plan.ts'
 import type { FailoverContext } from '../context.ts'
-import { FailoverUnit, type UnitServices } from './failover-unit.ts'
-import { Handover } from './handover.ts'
+import type { UnitServices } from './failover-parts.ts'
+import { FailoverUnit } from './failover-unit.ts'
+import type { Handover } from './handover.ts'
 import type { HeartbeatLink } from './heartbeats.ts'
 import { RunningHosts } from './running-hosts.ts'
 
@@ -107,7 +108,7 @@ export class Failovers {
     this.#hosts.rebootingHost = work && parsePlannedWork(textOf(work), work.Session)?.currentHost
     for (const unit of units) {
       const key = ownershipKey(unit.plan.project, unit.plan.service)
-      unit.observe(
+      unit.key.observe(
         result.value.find(({ Key }) => Key === key),
         result.index,
         requestedAt,
@@ -125,8 +126,7 @@ export class Failovers {
   async handOverUnit(name: string, deadline: Millis = Infinity): Promise<void> {
     const unit = this.#units.get(name)
     if (unit === undefined) throw new Error(`${this.#context.host} has no plan. Run "docker rollcall protect"`)
-    await unit.read()
-    const handover = new Handover(unit, this.#context.clock, deadline)
+    const handover = await unit.prepareHandover(deadline)
     // A second handover fails, and must not hide the first.
     if (this.#handovers.has(name)) return handover.run()
     this.#handovers.set(name, handover)
@@ -144,10 +144,10 @@ export class Failovers {
     const start = clock()
     this.#shutdownEndsAt = start + shutdownTimeouts.total
     const handovers = [...this.#units]
-      .filter(([, { plan, isInCharge }]) => isHandedOverAtShutdown(plan) && plan.peers.length > 0 && isInCharge)
+      .filter(([, { plan, owner }]) => isHandedOverAtShutdown(plan) && plan.peers.length > 0 && owner.isInCharge)
       .map(([name, unit]) =>
         this.handOverUnit(name, start + shutdownTimeouts.copy).then(
-          () => unit.until(() => !unit.machine.current?.isStarting || clock() > this.#shutdownEndsAt),
+          () => unit.owner.until(() => !unit.machine.current?.isStarting || clock() > this.#shutdownEndsAt),
           (error) => log('warn', `${name} waits for this host, because its handover has failed: ${messageOf(error)}`),
         ),
       )
@@ -160,7 +160,7 @@ export class Failovers {
     await Promise.allSettled(
       units.map((unit) => {
         const { current, index } = unit.machine
-        return current?.isArmed ? unit.write(withSwappedHosts(current), index) : undefined
+        return current?.isArmed ? unit.key.write({ ownership: withSwappedHosts(current), index }) : undefined
       }),
     )
     await this.#until(swapTimeout, () => units.every(({ machine }) => !machine.current?.isStarting))

@@ -1,13 +1,26 @@
-/** What the key says about the handovers of a host. */
+/** What a host does about its earlier handovers, in any role. */
 import type { Ownership, Takeover } from 'registry/ownership'
 import type { LostWritesRecord } from '../mirror/mirror-records.ts'
+import type { FailoverParts } from './failover-parts.ts'
+
+/** Call at each tick. Compares the old data, and publishes the writes that the handover has lost. */
+export function watchOldData(host: string, { plan, machine, key, steps, services }: FailoverParts): void {
+  const isSteady = (): boolean => machine.isInForce && !key.current?.isStarting && !key.current?.isHandingOver
+  const latest = key.current?.takeovers.find(({ from }) => from === host)
+  if (!plan.hasMirror || latest === undefined || !isSteady()) return
+  steps.attempt('checkOldData', async () => {
+    const findings = await services.callWorker('checkOldData', plan.project, handoverIndexOf(host, latest))
+    const ownership = key.current && withLostWrites(key.current, host, findings)
+    if (ownership && isSteady()) await key.write({ ownership, index: key.index })
+  })
+}
 
 /** The index of the takeover if this host has handed a unit with data over in it; otherwise 0. */
 export const handoverIndexOf = (host: string, takeover: Takeover | undefined): number =>
   takeover?.from === host && takeover.backupAt > 0 && takeover.loss === 0 ? takeover.index : 0
 
 /** Undefined if the key has exactly these findings of the host. */
-export function withLostWrites(
+function withLostWrites(
   ownership: Ownership,
   host: string,
   findings: readonly LostWritesRecord[],

@@ -13,7 +13,7 @@ import { missingPlaceholders } from './placeholder.ts'
 import type { ShareChecks } from './share-checks.ts'
 import type { StandbyChecks } from './standby-checks.ts'
 
-interface UnitParts {
+interface CheckParts {
   plan: FailoverPlan
   steps: BackgroundSteps
   checks: StandbyChecks
@@ -21,7 +21,6 @@ interface UnitParts {
   callWorker: CallWorker
 }
 
-const purpose = 'pass the checks for a handover'
 const retryInterval: Millis = 2000
 
 export class HandoverChecks {
@@ -30,9 +29,9 @@ export class HandoverChecks {
   /** Of the last check that has ended. */
   result: CheckResult = { id: '', obstacle: '' }
   readonly #context: FailoverContext
-  readonly #unit: UnitParts
+  readonly #unit: CheckParts
 
-  constructor(context: FailoverContext, unit: UnitParts) {
+  constructor(context: FailoverContext, unit: CheckParts) {
     this.#context = context
     this.#unit = unit
   }
@@ -41,13 +40,14 @@ export class HandoverChecks {
   follow(stopped: readonly string[] | undefined): void {
     const { request, result } = this
     if (request === undefined || (request.id === result.id && result.obstacle === '')) return
-    this.#unit.steps.attempt(purpose, request.id === result.id ? retryInterval : 0, async () => {
+    const check = async (): Promise<void> => {
       const obstacle = await this.#check(request, stopped).then(
         () => '',
         (error) => `${this.#context.host} cannot take over: ${messageOf(error)}`.slice(0, 400),
       )
       this.result = { id: request.id, obstacle }
-    })
+    }
+    this.#unit.steps.attempt('checkForHandover', check, { interval: request.id === result.id ? retryInterval : 0 })
   }
 
   async #check({ usesBackup }: CheckRequest, stopped: readonly string[] | undefined): Promise<void> {

@@ -5,8 +5,9 @@
 import { randomBytes } from 'node:crypto'
 import type { Millis } from 'registry/model'
 import { backlogText, type Ownership, withSwappedHosts } from 'registry/ownership'
-import type { FailoverUnit } from './failover-unit.ts'
+import type { FailoverParts } from './failover-parts.ts'
 import type { CheckRequest } from './heartbeats.ts'
+import type { UnitOwner } from './unit-owner.ts'
 import type { SendRound } from './unit-rounds.ts'
 
 type Phase = 'preparing' | 'awaiting comparison' | 'sending rounds' | 'backing up' | 'checking' | 'stopped'
@@ -20,7 +21,8 @@ const shortRound: Millis = 5000
 const roundsMax = 3
 
 export class Handover {
-  readonly #unit: FailoverUnit
+  readonly #owner: UnitOwner
+  readonly #parts: FailoverParts
   readonly #clock: () => Millis
   readonly #deadline: Millis
   readonly #epoch: number | undefined
@@ -28,12 +30,13 @@ export class Handover {
   #phase: Phase = 'preparing'
 
   /** Call after a read of the key. @param deadline nothing is stopped after this time */
-  constructor(unit: FailoverUnit, clock: () => Millis, deadline: Millis) {
-    this.#unit = unit
+  constructor(owner: UnitOwner, parts: FailoverParts, clock: () => Millis, deadline: Millis) {
+    this.#owner = owner
+    this.#parts = parts
     this.#clock = clock
     this.#deadline = deadline
-    this.#epoch = unit.machine.current?.epoch
-    this.#standby = unit.machine.current?.standby ?? ''
+    this.#epoch = parts.key.current?.epoch
+    this.#standby = parts.key.current?.standby ?? ''
   }
 
   /** What the handover is waiting for; '' if that needs no explanation. */
@@ -42,19 +45,19 @@ export class Handover {
     if (this.#phase === 'awaiting comparison') return `${standby} is comparing its old data, while the services run`
     if (this.#phase === 'checking') return `checking ${standby}`
     if (this.#phase !== 'sending rounds') return ''
-    const { loss = 0, backlog } = this.#unit.rounds?.state ?? {}
+    const { loss = 0, backlog } = this.#owner.rounds?.state ?? {}
     if (backlog) return `updating the mirror while the services run, ${backlogText(backlog)}`
     return `${loss === 0 ? 'comparing all data with' : 'updating'} the mirror on ${standby} while the services run`
   }
 
   /** Resolves when the standby is the owner. After a failure, the unit starts its containers again. */
   async run(): Promise<void> {
-    const unit = this.#unit
-    const work = unit.rounds ? unit.rounds.whileHeld((send) => this.#copyAndSwap(send)) : this.#copyAndSwap(undefined)
+    const owner = this.#owner
+    const work = owner.rounds ? owner.rounds.whileHeld((send) => this.#copyAndSwap(send)) : this.#copyAndSwap(undefined)
     if (this.#deadline === Infinity) return work
     // A round or a backup that outlasts the deadline continues, because the standby needs its data anyway.
     let hasEnded = false
-    const timeout = unit.until(() => {
+    const timeout = owner.until(() => {
       if (hasEnded || this.#phase === 'stopped') return true
       this.#requireTime()
       return false
@@ -65,14 +68,14 @@ export class Handover {
   }
 
   async #copyAndSwap(sendRound: SendRound | undefined): Promise<void> {
-    const unit = this.#unit
-    const { machine, plan } = unit
+    const owner = this.#owner
+    const { plan, machine, key } = this.#parts
     const begin = this.#clock()
-    await unit.until(() => machine.peerObstacle !== undefined || this.#clock() - begin > readinessTimeout)
+    await owner.until(() => machine.peerObstacle !== undefined || this.#clock() - begin > readinessTimeout)
     let hasMirror = await this.#catchUp(sendRound)
     if (plan.data && !hasMirror) {
       this.#enter('backing up')
-      await this.#untilStandbyHas(await unit.backUp())
+      await this.#untilStandbyHas(await owner.backUp())
       // A standby that has handed the unit over accepts rounds only after a backup.
       hasMirror = await this.#catchUp(sendRound)
     }
@@ -80,22 +83,30 @@ export class Handover {
     await this.#checkStandby({ id: randomBytes(8).toString('hex'), usesBackup })
     this.#enter('stopped')
     let description: Promise<void> | undefined
-    await unit
+    await owner
       .whileStopped(async () => {
         const lastRound = hasMirror ? await sendRound?.() : undefined
         // The standby need not wait for this work, but a shutdown and the next round must.
-        description = lastRound === undefined ? undefined : unit.describeHandover(lastRound)
-        const outdatedCounter = usesBackup ? await unit.backUp() : undefined
-        await unit.read()
+        description = lastRound === undefined ? undefined : this.#describe(lastRound)
+        const outdatedCounter = usesBackup ? await owner.backUp() : undefined
+        await key.read()
         return { ...withSwappedHosts(this.#confirmed()), isLossless: true, lastRound, outdatedCounter }
       })
       .finally(() => description)
   }
 
+  /** Saves what the last round has given the standby, for the comparison with the old data. Never fails. */
+  #describe(round: string): Promise<void> {
+    const { plan, steps, services } = this.#parts
+    return services
+      .callWorker('describeHandover', plan.project, round)
+      .catch((error) => steps.noteFailure('describeHandover', error))
+  }
+
   /** @returns whether the mirror works */
   async #catchUp(sendRound: SendRound | undefined): Promise<boolean> {
     this.#enter('awaiting comparison')
-    await this.#until(() => !this.#unit.peerState.isComparing)
+    await this.#until(() => !this.#owner.peerState.isComparing)
     for (let count = 1, duration = Infinity; sendRound && count <= roundsMax && duration > shortRound; count++) {
       this.#enter('sending rounds')
       const start = this.#clock()
@@ -108,13 +119,13 @@ export class Handover {
 
   /** A standby of release 0.9.0 ignores the request, so the results of its regular checks count. */
   async #checkStandby(request: CheckRequest): Promise<void> {
-    const unit = this.#unit
+    const owner = this.#owner
     const start = this.#clock()
     this.#enter('checking')
-    unit.checkRequest = request
+    owner.checkRequest = request
     try {
       await this.#untilStandbyHas(-1, () => {
-        const { check } = unit.peerState
+        const { check } = owner.peerState
         if (check === undefined) return ''
         if (check.id === request.id) return check.obstacle
         if (this.#clock() - start > checkTimeout)
@@ -122,27 +133,27 @@ export class Handover {
         return undefined
       })
     } finally {
-      unit.checkRequest = undefined
+      owner.checkRequest = undefined
     }
   }
 
   /** @param checkObstacle returns undefined while the standby is still checking */
   #untilStandbyHas(outdatedCounter: number, checkObstacle = (): string | undefined => ''): Promise<void> {
-    const unit = this.#unit
+    const owner = this.#owner
     // The last reply may be from before the standby has begun to shut down.
-    const { peerState, machine } = unit
+    const { peerState } = owner
     let readyAt = this.#clock()
     return this.#until(() => {
-      const { unpackedCounter } = unit.peerState
+      const { unpackedCounter } = owner.peerState
       const isMissing = unpackedCounter <= outdatedCounter
       const shortage = isMissing
         ? `${this.#standby} can use neither rounds nor backups. Run "docker rollcall status"`
         : ''
       const checked = checkObstacle()
-      const obstacle = unit.ownObstacle || machine.peerObstacle || shortage || checked
+      const obstacle = owner.containerObstacle || this.#parts.machine.peerObstacle || shortage || checked
       if (!obstacle) readyAt = this.#clock()
       else if (this.#clock() - readyAt > readinessTimeout) throw new Error(obstacle)
-      return obstacle === '' && unit.peerState !== peerState && unpackedCounter > outdatedCounter
+      return obstacle === '' && owner.peerState !== peerState && unpackedCounter > outdatedCounter
     })
   }
 
@@ -153,7 +164,7 @@ export class Handover {
   }
 
   #until(isDone: () => boolean): Promise<void> {
-    return this.#unit.until(() => {
+    return this.#owner.until(() => {
       this.#enter(this.#phase)
       return isDone()
     })
@@ -165,14 +176,15 @@ export class Handover {
 
   /** @returns the ownership @throws Error if the standby must not get the unit */
   #confirmed(): Ownership {
-    const unit = this.#unit
-    const { current } = unit.machine
+    const owner = this.#owner
+    const { machine } = this.#parts
+    const { current } = machine
     const standby = this.#standby
-    if (!current || !standby || !unit.isInCharge || current.epoch !== this.#epoch || current.standby !== standby)
+    if (!current || !standby || !owner.isInCharge || current.epoch !== this.#epoch || current.standby !== standby)
       throw new Error('the owner or the standby has changed')
-    if (!unit.machine.isPeerResponding(this.#clock())) throw new Error(`${standby} does not respond`)
-    if (unit.peerState.isShuttingDown) throw new Error(`${standby} is shutting down`)
-    if (unit.rounds?.obstacle) throw new Error(`${unit.rounds.state?.problem?.text}. Run "docker rollcall status"`)
+    if (!machine.isPeerResponding(this.#clock())) throw new Error(`${standby} does not respond`)
+    if (owner.peerState.isShuttingDown) throw new Error(`${standby} is shutting down`)
+    if (owner.rounds?.obstacle) throw new Error(`${owner.rounds.state?.problem?.text}. Run "docker rollcall status"`)
     return current
   }
 }

@@ -45,7 +45,7 @@ export class UnitFence {
       return
     }
     if (!this.#isDue(until, macs, clock())) return
-    this.#steps.attempt('set the fence', 0, async () => {
+    this.#steps.attempt('setFence', async () => {
       this.#lastCall = { at: clock(), macs: `${macs}` }
       this.#state.hasFence = true
       this.latest = Math.max(this.latest, until)
@@ -70,7 +70,7 @@ export class UnitFence {
     const hasBegun = (interval: Millis): boolean =>
       Math.floor(now / interval) > Math.floor(this.#lastCall.at / interval)
     const isRepairDue = hasBegun(repairIntervals[until < now ? 'closed' : 'open'])
-    if (this.#steps.failures.has('set the fence')) return isRepairDue
+    if (this.#steps.hasFailed('setFence')) return isRepairDue
     if (`${macs}` !== this.#lastCall.macs || applied === undefined) return true
     if (until === applied) return isRepairDue
     const isRenewal = until > applied && until - applied < remainingMin && applied - now >= remainingMin

@@ -28,8 +28,6 @@ interface RoundServices {
   roundCosts: Map<string, Millis>
 }
 
-const purpose = 'send a round'
-const progressPurpose = 'measure the progress of a round'
 const problemLengthMax = 600
 /** The text of a failure may have changing figures, and each new text is a write to the key. */
 const problemTextLifetime: Millis = 300_000
@@ -87,7 +85,7 @@ export class UnitRounds {
       this.#target = undefined
     }
     this.#measureBacklog()
-    if (target === undefined || steps.isRunning(purpose)) return
+    if (target === undefined || steps.isRunning('sendRound')) return
     this.#target ??= target
     if (target.epoch !== this.#pairing.epoch || target.standby.name !== this.#pairing.standby) {
       this.#pairing = { epoch: target.epoch, standby: target.standby.name }
@@ -96,14 +94,13 @@ export class UnitRounds {
       this.#forgetFailures()
       if (this.#problem?.kind === 'failing') this.#problem = undefined
     }
-    if (!this.#isHeld && this.#context.clock() >= this.#dueAt)
-      steps.attempt(purpose, 0, async () => void (await this.#send('scheduled')))
+    if (!this.#isHeld && this.#context.clock() >= this.#dueAt) steps.attempt('sendRound', () => this.#send('scheduled'))
   }
 
   /** Runs the work while no scheduled round begins. */
   async whileHeld<T>(work: (send: SendRound) => Promise<T>): Promise<T> {
     const send = async (): Promise<string> => {
-      await this.#services.steps.settled(purpose)
+      await this.#services.steps.settled('sendRound')
       const { confirmed, problem } = await this.#send('handover')
       if (confirmed) return confirmed.id
       throw new Error(problem?.text)
@@ -172,7 +169,7 @@ export class UnitRounds {
     const { callWorker, steps } = this.#services
     const meter = this.#backlogMeter
     if (clock() - (this.#unconfirmedSince ?? Infinity) >= backlogInterval)
-      steps.attempt(progressPurpose, backlogInterval, async () =>
+      steps.attempt('measureBacklog', async () =>
         meter.note(await callWorker('roundProgress', this.#plan.project), clock()),
       )
   }
