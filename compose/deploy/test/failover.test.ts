@@ -1,5 +1,6 @@
 /** The plugin and the recovery processes together. `ownership-machine.test.ts` has the faults of the protocol. */
 import assert from 'node:assert/strict'
+import fs from 'node:fs'
 import { withSwappedHosts } from 'registry/ownership'
 import { byEffort } from '../../../test/effort.ts'
 import { assertMentions } from '../../../test/mentions.ts'
@@ -56,6 +57,16 @@ describe('failover', () => {
     assert.deepEqual(
       [bench.helperCalls, await bench.ownership('worker'), await roles()],
       [[], before, 'host1 host2 armed'],
+    )
+  })
+
+  it('stores a plan of format 2, from which neither this release nor release 0.9.0 derives a mirror', async () => {
+    await up({ db: database(withData) })
+    const path = `${bench.contextOf('host3').files.directory}/failovers/shop.db.json`
+    const { format, takeoverAfter, hasMirror, unit } = JSON.parse(fs.readFileSync(path, 'utf8'))
+    assert.deepEqual(
+      { format, takeoverAfter, hasMirror, unit },
+      { format: 2, takeoverAfter: 180_000, hasMirror: false, unit: undefined },
     )
   })
 
