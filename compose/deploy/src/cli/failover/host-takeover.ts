@@ -77,7 +77,7 @@ async function unitsOwnedBy(resources: Resources, host: string): Promise<Map<str
     for (const unit of units) {
       const { ownership } = await inRegistry(() => readOwnership(registry, project, unit))
       if (ownership?.owner) known.add(ownership.owner)
-      if (ownership?.owner === host) owned.set(project, [...(owned.get(project) ?? []), unit])
+      if (ownership?.owner === host) owned.getOrInsert(project, []).push(unit)
     }
   }
   if (!known.has(host))

@@ -181,8 +181,7 @@ export class UnitContainers {
     const startable = pending.filter((each) => members.every((other) => !this.#holdsUp(other, each, pending)))
     const results = await Promise.allSettled(
       startable.map(async (each) => {
-        const progress = this.#starts.get(each.Id) ?? { at: clock(), isDone: false }
-        this.#starts.set(each.Id, progress)
+        const progress = this.#starts.getOrInsert(each.Id, { at: clock(), isDone: false })
         await engine.containers.start(each.Id).catch((error) => {
           if (clock() - progress.at < startTimeout || !members.some(({ State }) => State.Running)) throw error
           log('error', `cannot start ${nameOf(each)}, retrying: ${error.message}`)

@@ -103,9 +103,7 @@ export class StandbyData {
   }
 
   proofOf(project: string): OldDataProof {
-    const proof = this.#proofs.get(project) ?? new OldDataProof(this.#context, project)
-    this.#proofs.set(project, proof)
-    return proof
+    return this.#proofs.getOrInsertComputed(project, () => new OldDataProof(this.#context, project))
   }
 
   /** For a handover by backups. An incomplete mirror would give way, so the standby then cannot tell. @throws NoRoomForRestore */
@@ -277,9 +275,7 @@ export class StandbyData {
   }
 
   #mirrorOf(project: string): Mirror {
-    const mirror = this.#mirrors.get(project) ?? new Mirror(this.#context, project)
-    this.#mirrors.set(project, mirror)
-    return mirror
+    return this.#mirrors.getOrInsertComputed(project, () => new Mirror(this.#context, project))
   }
 }
 
