@@ -1,62 +1,44 @@
 /**
  * The binary format of snapshots: frames, each a 4-byte length (big endian) and that many bytes of MessagePack. A header comes
  * first, then sections of rows in key order, then an end with the number of rows. Rows of keys are stored in their own binary
- * format. Names of sections and fields are part of the format: never rename them.
+ * format. Names of sections and fields are part of the format: never rename them. Only the current version is written;
+ * `migrations/snapshot-versions.ts` converts the others.
  */
 
 import { pack } from 'msgpackr/pack'
 import { unpack } from 'msgpackr/unpack'
 import type { AclPolicy, AclRole, AclToken, AuthMethod, BindingRule } from '../acl/model.ts'
 import { Corrupt, TooNew } from '../errors.ts'
-import { type FormatVersion, firstFormat, newerApiFormat, newestFormat } from '../format-versions.ts'
-import type {
-  Check,
-  ClusterEvent,
-  ConfigEntry,
-  Index,
-  KvPair,
-  Node,
-  PreparedQuery,
-  Service,
-  Session,
-} from '../model.ts'
-import { aclFormat } from './acl/acl-commands.ts'
-import { type AclState, freshAclState } from './acl/acls.ts'
+import type { FormatVersion } from '../format-versions.ts'
+import type { Check, ClusterEvent, ConfigEntry, Index, Node, PreparedQuery, Service, Session } from '../model.ts'
+import type { AclState } from './acl/acls.ts'
 import { methodKey } from './acl/logins.ts'
 import type { AutopilotRow } from './autopilot.ts'
 import type { CatalogState } from './catalog/catalog.ts'
 import type { NodeIndexes, ServiceIndexes } from './catalog/change-indexes.ts'
 import { InternPool } from './catalog/intern.ts'
 import { rowKey } from './catalog/rows.ts'
-import { type ClusterEventsState, type EventSecond, eventKey, eventsFormat } from './cluster-events.ts'
-import { noSecurity, type SecurityState } from './cluster-security.ts'
+import { type ClusterEventsState, type EventSecond, eventKey } from './cluster-events.ts'
+import type { SecurityState } from './cluster-security.ts'
 import { type ConfigEntriesState, configEntryKey } from './config-entries.ts'
-import { type ContainerReports, containerReportsFormat, noContainerReports } from './container-reports.ts'
+import type { ContainerReports } from './container-reports.ts'
 import { type CoordinateRow, type CoordinatesState, coordinateKey } from './coordinates.ts'
 import type { KvState, Tombstone } from './kv/kv.ts'
 import type { Hold, LockDelay } from './kv/locks.ts'
 import { Pairs } from './kv/pairs.ts'
 import type { SessionsState } from './kv/sessions.ts'
-import { readValue } from './kv/value-encoding.ts'
-import { type Naming, namingFormat, namingOf } from './naming.ts'
-import { type NetworkPeersState, noNetworkPeers } from './network/network-peers.ts'
-import { networkPeersFormat } from './network/peer-commands.ts'
-import { type NoticeList, noticesFormat } from './notices.ts'
+import { impliedSlices, migratedHeader, migratedSlice, type StoredHeader } from './migrations/snapshot-versions.ts'
+import type { Naming } from './naming.ts'
+import type { NetworkPeersState } from './network/network-peers.ts'
+import type { NoticeList } from './notices.ts'
 import type { PreparedQueriesState } from './prepared-queries.ts'
 import type { ReplacementProgress } from './replacement.ts'
 import { queryWithoutSecret, type Sha256, stateWithoutSecrets, tokenWithoutSecret } from './secrets.ts'
 import { caseFolded, sortKey, Table } from './table.ts'
 import type { OriginRow } from './write-deduplication.ts'
 
-/**
- * Format versions. 13: network peers. 12: project containers. 11: logins and configuration entries. 10: notices and default checks.
- * 9: the naming of containers. 8: access control. 7: the log of events. 6: the level of the cluster, once it is above 1. 5: a replacement in
- * progress, and the index since the last one. 4: coordinates, prepared queries and the autopilot configuration. 3: keys in their
- * binary format, in frames of their own. 2: sessions and locks. A version 1 without these is the same as 2.
- *
- * A cluster of level 1 has agents that read no version above 5, and they get snapshots from the others.
- */
-const version = versionOf(newestFormat).version
+/** The version of this format. It is independent of the level: a state of any level is written whole. */
+const version = 13
 const versionMin = 1
 /** A slice ends at this many rows or characters, whichever comes first, so that none blocks the event loop for long. */
 const sliceRowsMax = 1000
@@ -87,20 +69,16 @@ export interface StoreState {
   replacement: (ReplacementProgress & { state: StoreState }) | undefined
 }
 
-interface Header {
+export interface SnapshotHeader {
   format: 'rollcall-store'
   version: number
-  /** Absent before version 6, for level 1. */
-  level?: FormatVersion
+  level: FormatVersion
   index: Index
-  /** `stampMin` is absent before version 5, and while no archive was restored. */
+  /** `stampMin` is absent while no archive was restored. */
   kv: { changed: Index; stampMin?: Index }
-  /** Absent in version 1. */
-  sessions?: { changed: Index }
-  /** Absent before version 4. */
-  coordinates?: { changed: Index }
-  /** Absent before version 4. */
-  queries?: { changed: Index }
+  sessions: { changed: Index }
+  coordinates: { changed: Index }
+  queries: { changed: Index }
   catalog: {
     nodes: Index
     services: Index
@@ -109,25 +87,24 @@ interface Header {
     nodeExtinction: Index
     states: Index[]
   }
-  /** Absent before version 4, and while it is not set. */
+  /** Absent while it is not set. */
   autopilot?: AutopilotRow
-  /** Absent before version 7. */
-  clusterEvents?: EventSecond
-  /** Absent before version 8. */
-  acls?: Pick<AclState, 'changed' | 'bootstrapped'>
-  security?: SecurityState
-  /** Absent before version 9. */
-  naming?: Naming
-  /** Absent before version 10. */
-  notices?: readonly NoticeList[]
-  hasDefaultChecks?: boolean
-  /** Absent before version 11. */
-  configEntries?: { changed: Index }
-  /** Absent before version 12. */
-  containerReports?: ContainerReports
-  /** Absent before version 13. */
-  networkPeers?: NetworkPeersState
+  clusterEvents: EventSecond
+  acls: Pick<AclState, 'changed' | 'bootstrapped'>
+  security: SecurityState
+  naming: Naming
+  notices: readonly NoticeList[]
+  hasDefaultChecks: boolean
+  configEntries: { changed: Index }
+  containerReports: ContainerReports
+  networkPeers: NetworkPeersState
   origins: OriginRow[]
+}
+
+/** A frame with rows of one section. */
+export interface SnapshotSlice {
+  section: string
+  rows: unknown[]
 }
 
 /** The next frame is not MessagePack but this many rows of keys (`pair-bytes.ts`). */
@@ -143,9 +120,6 @@ interface NestedSnapshot {
   replacement: ReplacementProgress
 }
 
-/** Rows of keys before version 3. */
-type PairFields = [key: string, value: string, flags: string, lockIndex: Index, createIndex: Index, modifyIndex: Index]
-
 /**
  * `state` must not change while this runs: pass clones.
  * @param sha256 if given, secrets are left out, for an agent that is not a server
@@ -155,10 +129,10 @@ export function* writeSnapshot(state: StoreState, sha256?: Sha256): Generator<Ui
     state.catalog.changeIndexes
   const { stampMin } = state.kv.pairs
   const { queries } = state.queries
-  const hiding = state.level < aclFormat ? undefined : sha256
-  const header: Header = {
+  const header: SnapshotHeader = {
     format: 'rollcall-store',
-    ...versionOf(state.level),
+    version,
+    level: state.level,
     index: state.index,
     kv: { changed: state.kv.changed, ...(stampMin === 0 ? {} : { stampMin }) },
     sessions: { changed: state.sessions.changed },
@@ -166,18 +140,15 @@ export function* writeSnapshot(state: StoreState, sha256?: Sha256): Generator<Ui
     queries: { changed: state.queries.changed },
     catalog: { nodes, services, checks, serviceExtinction, nodeExtinction, states },
     ...(state.autopilot === undefined ? {} : { autopilot: state.autopilot }),
-    ...(state.level < eventsFormat ? {} : { clusterEvents: state.clusterEvents.second }),
-    ...(state.level < aclFormat
-      ? {}
-      : {
-          acls: { changed: state.acls.changed, bootstrapped: state.acls.bootstrapped },
-          security: hiding === undefined ? state.security : stateWithoutSecrets(state.security),
-        }),
-    ...(state.level < namingFormat ? {} : { naming: state.naming }),
-    ...(state.level < noticesFormat ? {} : { notices: state.notices, hasDefaultChecks: state.hasDefaultChecks }),
-    ...(state.level < newerApiFormat ? {} : { configEntries: { changed: state.configEntries.changed } }),
-    ...(state.level < containerReportsFormat ? {} : { containerReports: state.containerReports }),
-    ...(state.level < networkPeersFormat ? {} : { networkPeers: state.networkPeers }),
+    clusterEvents: state.clusterEvents.second,
+    acls: { changed: state.acls.changed, bootstrapped: state.acls.bootstrapped },
+    security: sha256 === undefined ? state.security : stateWithoutSecrets(state.security),
+    naming: state.naming,
+    notices: state.notices,
+    hasDefaultChecks: state.hasDefaultChecks,
+    configEntries: { changed: state.configEntries.changed },
+    containerReports: state.containerReports,
+    networkPeers: state.networkPeers,
     origins: state.origins,
   }
   yield* frame(header)
@@ -195,11 +166,11 @@ export function* writeSnapshot(state: StoreState, sha256?: Sha256): Generator<Ui
     ['coordinates', state.coordinates.coordinates.rows(), () => 200],
     [
       'queries',
-      hiding ? changed(queries.rows(), (row) => queryWithoutSecret(row, hiding)) : queries.rows(),
+      sha256 ? changed(queries.rows(), (row) => queryWithoutSecret(row, sha256)) : queries.rows(),
       () => 1000,
     ],
-    ['clusterEvents', eventFields(state.clusterEvents.rows.rows(), state.level), () => 250],
-    ...(state.level < aclFormat ? [] : aclSections(state.acls, hiding !== undefined)),
+    ['clusterEvents', eventFields(state.clusterEvents.rows.rows()), () => 250],
+    ...aclSections(state.acls, sha256 !== undefined),
     ['configEntries', state.configEntries.entries.rows(), ({ json }: ConfigEntry) => 100 + json.length],
   ]
   for (const { rows: count, pieces } of state.kv.pairs.packed(pairsBytes)) {
@@ -226,14 +197,9 @@ export function* writeSnapshot(state: StoreState, sha256?: Sha256): Generator<Ui
   if (state.replacement !== undefined) {
     const { id, parts, state: next } = state.replacement
     yield* frame({ replacement: { id, parts } } satisfies NestedSnapshot)
-    yield* writeSnapshot(next, hiding)
+    yield* writeSnapshot(next, sha256)
   }
   yield* frame({ end: total })
-}
-
-function versionOf(level: FormatVersion): Pick<Header, 'version' | 'level'> {
-  // Each level has brought one version.
-  return { version: level + 4, ...(level > firstFormat && { level }) }
 }
 
 type Sections = [string, Iterable<unknown>, (row: never) => number][]
@@ -264,26 +230,25 @@ type EventFields = [
   cause: string,
   count: number,
   since: number,
-  /** `by` and the two fields after it are absent below `aclFormat`. */
-  by?: string,
-  acl?: string,
-  aclName?: string,
+  by: string,
+  acl: string,
+  aclName: string,
   /** Only events of project containers have a project. */
   project?: string,
 ]
 
-function* eventFields(events: Iterable<ClusterEvent>, level: FormatVersion): Generator<EventFields> {
+function* eventFields(events: Iterable<ClusterEvent>): Generator<EventFields> {
   for (const event of events) {
     const { id, index, at, kind, node, service, instance, check, checkName, key, status, cause, count, since } = event
     const fields = [id, index, at, kind, node, service, instance, check, checkName, key, status, cause, count, since]
-    const newer = [event.by, event.acl, event.aclName, ...(event.project === undefined ? [] : [event.project])]
-    yield (level < aclFormat ? fields : [...fields, ...newer]) as EventFields
+    const project = event.project === undefined ? [] : [event.project]
+    yield [...fields, event.by, event.acl, event.aclName, ...project] as EventFields
   }
 }
 
 function eventOf(fields: EventFields): ClusterEvent {
   const [id, index, at, kind, node, service, instance, check, checkName, key, status, cause, count, since] = fields
-  const [by = '', acl = '', aclName = '', project] = fields.slice(14) as string[]
+  const [by, acl, aclName, project] = fields.slice(14) as [string, string, string, string?]
   const names = { node, service, instance, check, checkName, key, status }
   return {
     id,
@@ -360,7 +325,7 @@ export class SnapshotReader {
   readonly #sections = emptySections()
   #pairs = new Pairs()
   readonly #frames = new SnapshotFrames()
-  #header: Header | undefined
+  #header: SnapshotHeader | undefined
   /** The number of key rows in the next frame. */
   #packedCount: number | undefined
   #end: number | undefined
@@ -390,37 +355,31 @@ export class SnapshotReader {
       const tables = { nodes: nodes.table, services: services.table, checks: checks.table }
       return {
         index: header.index,
-        level: header.level ?? firstFormat,
+        level: header.level,
         kv: { changed: header.kv.changed, pairs: this.#pairs, tombstones: tombstones.table, locks },
-        sessions: { changed: header.sessions?.changed ?? 0, sessions: sessions.table },
+        sessions: { changed: header.sessions.changed, sessions: sessions.table },
         catalog: {
           tables,
           changeIndexes: { ...header.catalog, byService: serviceMarks.table, byNode: nodeMarks.table },
         },
         autopilot: header.autopilot,
-        coordinates: { changed: header.coordinates?.changed ?? 0, coordinates: coordinates.table },
-        queries: { changed: header.queries?.changed ?? 0, queries: queries.table },
-        clusterEvents: {
-          rows: clusterEvents.table.map(eventOf),
-          second: header.clusterEvents ?? { since: 0, count: 0 },
+        coordinates: { changed: header.coordinates.changed, coordinates: coordinates.table },
+        queries: { changed: header.queries.changed, queries: queries.table },
+        clusterEvents: { rows: clusterEvents.table.map(eventOf), second: header.clusterEvents },
+        acls: {
+          ...header.acls,
+          tokens: aclTokens.table,
+          policies: aclPolicies.table,
+          roles: aclRoles.table,
+          ...logins,
         },
-        acls:
-          header.acls === undefined
-            ? freshAclState()
-            : {
-                ...header.acls,
-                tokens: aclTokens.table,
-                policies: aclPolicies.table,
-                roles: aclRoles.table,
-                ...logins,
-              },
-        configEntries: { changed: header.configEntries?.changed ?? 0, entries: configEntries.table },
-        security: header.security ?? noSecurity,
-        naming: header.naming ?? namingOf('image'),
-        notices: header.notices ?? [],
-        containerReports: header.containerReports ?? noContainerReports,
-        networkPeers: header.networkPeers ?? noNetworkPeers,
-        hasDefaultChecks: header.hasDefaultChecks ?? false,
+        configEntries: { changed: header.configEntries.changed, entries: configEntries.table },
+        security: header.security,
+        naming: header.naming,
+        notices: header.notices,
+        containerReports: header.containerReports,
+        networkPeers: header.networkPeers,
+        hasDefaultChecks: header.hasDefaultChecks,
         origins: header.origins,
         replacement: this.#nested && {
           id: this.#nested.id,
@@ -449,7 +408,7 @@ export class SnapshotReader {
   #take(value: any): void {
     if (this.#end !== undefined) throw new Corrupt('snapshot has data after its end marker')
     if (this.#header === undefined) {
-      const header = value as Header
+      const header = value as StoredHeader
       if (header.format === 'rollcall-store' && header.version > version) {
         throw new TooNew('the state in this snapshot', header.version, version)
       }
@@ -458,7 +417,8 @@ export class SnapshotReader {
           `expected a snapshot of the store, version ${versionMin} to ${version}, received ${JSON.stringify(value).slice(0, 200)}`,
         )
       }
-      this.#header = header
+      this.#header = migratedHeader(header)
+      for (const slice of impliedSlices(header)) this.#addRows(slice)
       this.#pairs = new Pairs(header.kv.stampMin)
     } else if (value.replacement !== undefined) {
       this.#nested = { ...(value as NestedSnapshot).replacement, reader: new SnapshotReader() }
@@ -466,15 +426,17 @@ export class SnapshotReader {
       this.#end = value.end
     } else if (value.section === 'packedPairs') {
       this.#packedCount = (value as PackedPairs).count
-    } else if (value.section === 'pairs') {
-      this.#pairs.append((value.rows as PairFields[]).map(pairOf))
-      this.#total += value.rows.length
     } else {
-      if (!Object.hasOwn(this.#sections, value.section))
-        throw new Corrupt(`snapshot has an unexpected section "${value.section}"`)
-      this.#sections[value.section as keyof ReturnType<typeof emptySections>].add(value.rows)
+      const slice = migratedSlice(value)
+      if ('pairs' in slice) this.#pairs.append(slice.pairs)
+      else this.#addRows(slice)
       this.#total += value.rows.length
     }
+  }
+
+  #addRows({ section, rows }: SnapshotSlice): void {
+    if (!Object.hasOwn(this.#sections, section)) throw new Corrupt(`snapshot has an unexpected section "${section}"`)
+    this.#sections[section as keyof ReturnType<typeof emptySections>].add(rows as never[])
   }
 }
 
@@ -493,10 +455,6 @@ export function readSnapshot(chunks: Iterable<Uint8Array>): StoreState {
   const reader = new SnapshotReader()
   for (const chunk of chunks) reader.add(chunk)
   return reader.finish()
-}
-
-function pairOf([key, value, flags, lockIndex, createIndex, modifyIndex]: PairFields): KvPair {
-  return { key, value: readValue(value), flags, lockIndex, createIndex, modifyIndex }
 }
 
 /** Two chunks: joining them would copy the whole state once more. */

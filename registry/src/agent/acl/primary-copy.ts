@@ -22,6 +22,7 @@ import { type FormatVersion, newerApiFormat } from '../../format-versions.ts'
 import type { AclCommand } from '../../store/acl/acl-commands.ts'
 import type { Result } from '../../store/command.ts'
 import type { PrimaryReader } from './primary-reader.ts'
+import { isCopyOfLocalToken } from '../migrations/copied-tokens.ts'
 import { grantsOf, policyOf, roleOf, tokenOf, wallTime } from './primary-rows.ts'
 import { rowDifferences } from './row-differences.ts'
 
@@ -116,10 +117,9 @@ export class PrimaryCopy {
     const { digest } = this.#options
     const tokens = all.filter(({ Local }) => !Local)
     const listed = new Map(all.map((token) => [token.AccessorID, token]))
-    // Older builds have copied local tokens, too: such a copy has the time of its original, and is deleted.
     const isListed = (token: AclToken) => {
       const original = listed.get(token.accessor)
-      return original !== undefined && (!original.Local || wallTime(original.CreateTime) === token.created)
+      return original !== undefined && (!original.Local || isCopyOfLocalToken(token, original))
     }
     const ours = acl
       .tokens()
@@ -150,7 +150,7 @@ export class PrimaryCopy {
     const known = view().policy(policy.id)
     // The rules of a built-in policy belong to the build: another one may write them in other words.
     const next = known !== undefined && this.#isBuiltin(known.id) ? { ...policy, rules: known.rules } : policy
-    // Builds may differ in their hashes.
+    // The primary's list may have another hash for the same content.
     if (known !== undefined && policyHash(known, digest) === policyHash(next, digest)) return
     const command = { type: 'acl.policy.set', policy: next, create: known === undefined } as const
     await this.#write(command, `policy ${JSON.stringify(policy.name)}`)

@@ -3,7 +3,7 @@
  * Their secrets are files of the data directory, so that programs beside the agent can be given theirs without manual steps.
  */
 
-import type { AclPolicyDefinition, AclToken, AclView } from '../../acl/model.ts'
+import type { AclToken, AclView } from '../../acl/model.ts'
 import { lockPrefix, projectRecordsPrefix } from '../../api/deployments.ts'
 import { ownershipPrefix } from '../../api/ownership.ts'
 import { jobsPrefix } from '../../api/plugin/scheduled-jobs.ts'
@@ -17,8 +17,6 @@ export interface HostTokenPolicy {
   name: string
   description: string
   rules: string
-  /** The policy's rules in former releases. Where it still has them, the leader updates it. */
-  formerRules?: readonly string[]
 }
 
 const everythingReadable = 'node_prefix "" { policy = "read" }\nservice_prefix "" { policy = "read" }\n'
@@ -47,19 +45,17 @@ key_prefix "${lockPrefix}" { policy = "read" }
 key_prefix "${projectRecordsPrefix}" { policy = "read" }
 `
 
-/** The names are also file names, and must not change. */
+/** The names are also file names, and must not change. When rules change, add the former ones to `migrations/host-policies.ts`. */
 export const hostTokenPolicies: readonly HostTokenPolicy[] = [
   {
     name: 'agent',
     description: "Lets a host's agent register the host's services and answer DNS queries",
     rules: agentRules + upgradeRules + notifyRules,
-    formerRules: [agentRules, agentRules + upgradeRules],
   },
   {
     name: 'registrator',
     description: "Lets the registrator register a host's containers",
     rules: registratorRules + recoveryRules + jobRules,
-    formerRules: [registratorRules, registratorRules + recoveryRules],
   },
   {
     name: 'distributed_app',
@@ -72,16 +68,6 @@ export const hostTokenPolicies: readonly HostTokenPolicy[] = [
     rules: everythingReadable,
   },
 ]
-
-/** The host policies that a former release made, with this release's rules. Policies that an operator changed are left alone. */
-export function renewedHostPolicies(acl: Pick<AclView, 'policyByName'>): AclPolicyDefinition[] {
-  return hostTokenPolicies.flatMap(({ name: program, rules, formerRules = [] }) => {
-    const known = acl.policyByName(`rollcall-${program}`)
-    if (known === undefined || !formerRules.includes(known.rules)) return []
-    const { id, name, description, datacenters } = known
-    return [{ id, name, description, rules, datacenters }]
-  })
-}
 
 /** Secrets by name. */
 export type HostTokens = Readonly<Record<string, string>>

@@ -392,8 +392,8 @@ describe('the catalog', () => {
         const log = new Log()
         for (const command of commands) log.apply(command)
         for (const { name } of log.store.nodes().value) log.deregister(name)
-        // Header and end, a length and a body each, without rows between them.
-        assert.equal([...log.store.snapshot()].length, 4)
+        // A length and a body for each frame. An empty store has only those of the built-in token and policy.
+        assert.equal([...log.store.snapshot()].length, [...new Log().store.snapshot()].length)
       }),
     )
   })

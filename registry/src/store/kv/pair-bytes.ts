@@ -6,15 +6,13 @@
  *
  * Numbers without a fixed width are base-128 varints, lowest digit first; the high bit means that more follow. The low five
  * bits of `kind` are the number of digits of flags (0 digits for flags 0). The same pair always has the same bytes.
- *
- * Bit 6 of `kind` marks a value as base64 text that is not canonical. It is read and never written: release 0.1.0 stored such text
- * as it was given, although no interface let it in.
+ * Bit 6 of `kind` is reserved for `migrations/base64-values.ts`.
  */
 import { Corrupt } from '../../errors.ts'
 import type { Index, KvPair } from '../../model.ts'
+import { migratedPairValue } from '../migrations/base64-values.ts'
 
 const digitsMask = 0x1f
-const plainText = 0x40
 /** The longest varint of a 53-bit number. */
 const numberBytesMax = 8
 /** The longest row without its key and value. */
@@ -193,7 +191,7 @@ export class PairReader {
     const valueAt = flagsAt + (kind & digitsMask)
     const flags = valueAt === flagsAt ? '0' : readText(this.#bytes, flagsAt, valueAt)
     const stored = this.#bytes.subarray(valueAt, this.#end)
-    const value = (kind & plainText) === 0 ? stored : Buffer.from(stored.toString(), 'base64')
+    const value = migratedPairValue(kind, stored)
     return { key, value, flags, lockIndex, createIndex, modifyIndex }
   }
 

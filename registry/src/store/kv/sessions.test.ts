@@ -400,7 +400,7 @@ describe('sessions and locks, whatever the commands', () => {
     log.set('a', 'a')
     const frames = [...framesOf(bytesOf(log.store.snapshot()))]
     const header = unpack(frames[0] as Uint8Array) as Record<string, unknown>
-    assert.equal(header.version, 5)
+    assert.equal(header.version, 13)
     const { sessions: _, ...withoutSessions } = header
     assert.deepEqual(unpack(frames[1] as Uint8Array), { section: 'packedPairs', count: 1 })
     const rest = [pack({ section: 'pairs', rows: [['a', 'YQ==', '0', 0, 3, 3]] }), ...frames.slice(3)]

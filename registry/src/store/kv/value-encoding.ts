@@ -8,6 +8,7 @@ import { aclFormat } from '../acl/acl-commands.ts'
 import { eventsFormat } from '../cluster-events.ts'
 import type { Command, Result } from '../command.ts'
 import { malformedField } from '../command-validation.ts'
+import { migratedValue } from '../migrations/base64-values.ts'
 import type { OperationResult } from '../operation.ts'
 
 /** From this level on, values are written as bytes. */
@@ -44,12 +45,12 @@ export function base64Length(value: Uint8Array): number {
   return Math.ceil(value.length / 3) * 4
 }
 
-/** Always a Buffer, and not a copy where bytes are given. @throws BadRequest when it is neither bytes nor text */
+/** Always a Buffer, and not a copy where bytes are given. @throws BadRequest when it is not a value */
 export function readValue(written: unknown): Uint8Array {
-  if (Buffer.isBuffer(written)) return written
-  if (written instanceof Uint8Array) return Buffer.from(written.buffer, written.byteOffset, written.length)
-  if (typeof written !== 'string') throw malformedField('value', 'bytes or base64 text', written)
-  return written === '' ? emptyValue : Buffer.from(written, 'base64')
+  const value = migratedValue(written)
+  if (Buffer.isBuffer(value)) return value
+  if (value instanceof Uint8Array) return Buffer.from(value.buffer, value.byteOffset, value.length)
+  throw malformedField('value', 'bytes', written)
 }
 
 /** The command as it is written at this level. */

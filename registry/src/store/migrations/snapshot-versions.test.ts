@@ -1,15 +1,15 @@
 /** `test/data/snapshots` contains snapshots in each older format, written when it was the newest. */
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
-import { bytesOf, Log, node, sessionUuid } from '../../test/store/samples.ts'
-import { TooNew } from '../errors.ts'
-import type { Coordinate } from '../model.ts'
-import { Store } from './store.ts'
+import { bytesOf, Log, node, sessionUuid } from '../../../test/store/samples.ts'
+import { TooNew } from '../../errors.ts'
+import type { Coordinate } from '../../model.ts'
+import { Store } from '../store.ts'
 
 const place: Coordinate = { vector: [0.01, 0, 0, 0, 0, 0, 0, -0.02], error: 0.25, adjustment: -0.001, height: 0.002 }
 
 function written(format: number): Buffer {
-  return readFileSync(new URL(`../../test/data/snapshots/format-${format}.bin`, import.meta.url))
+  return readFileSync(new URL(`../../../test/data/snapshots/format-${format}.bin`, import.meta.url))
 }
 
 function restored(format: number): Log {
@@ -71,7 +71,7 @@ describe('snapshots of older formats', () => {
     log.register(node('n1'))
     const bytes = bytesOf(log.store.snapshot())
     const at = bytes.indexOf('version') + 'version'.length
-    assert.equal(bytes[at], 5)
+    assert.equal(bytes[at], 13)
     bytes[at] = 14
     assert.throws(
       () => new Store().restore([bytes]),
