@@ -97,7 +97,7 @@ export const testRows: readonly TestRow[] = [
     'agents',
   ],
   [
-    'registry/test/sim/agent-{notices,protection,removal,resources,retries,scenarios,service-fields,sessions,transfer}',
+    'registry/test/sim/agent-{notices,removal,resources,retries,scenarios,service-fields,sessions,transfer}',
     'default',
     'agents',
   ],

@@ -32,7 +32,7 @@ class SharedLog {
 
   apply(command: Command, from?: WriteId): Result {
     const { decodeCommand, encodeCommand: encodedBefore } = this.#previous
-    const data = encodeCommand(dated({ ...command, cause: 'a test' } as Command, 1), from, level)
+    const data = encodeCommand(dated({ ...command, cause: 'a test' } as Command, 1), from)
     expectSame(encodedBefore(decodeCommand(data), undefined, level), data, 'the command')
     const result = this.#now.apply(++this.#index, data)
     expectSame(pack(this.#before.apply(this.#index, data)), pack(result), 'the result')

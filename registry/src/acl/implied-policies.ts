@@ -1,6 +1,6 @@
 /** The policies that identities and templated policies stand for. Consul calls them synthetic. */
 import type { Digest } from './content-hash.ts'
-import type { AclPolicyDefinition, AclRoleDefinition, AclTokenDefinition, Grants, TemplatedPolicy } from './model.ts'
+import type { AclPolicyDefinition, Grants, TemplatedPolicy } from './model.ts'
 import { nodeTemplate, serviceTemplate, templateRules } from './policy-templates.ts'
 
 export interface ImpliedPolicy extends Pick<AclPolicyDefinition, 'description' | 'rules' | 'datacenters'> {
@@ -48,21 +48,3 @@ export function policyDefinition(policy: ImpliedPolicy, digest: Digest): AclPoli
 
 /** Formats a hex hash as a UUID. */
 export const uuidOf = (hash: string): string => hash.replace(/^(.{8})(.{4})(.{4})(.{4})(.{12}).*$/, '$1-$2-$3-$4-$5')
-
-/**
- * A token or role for a cluster below `newerApiFormat`, with the same rights: ordinary policies take the place of its templated
- * ones. To leave these out could allow more, where the default policy allows. A token loses its name and its auth method.
- */
-export function formerRow<Row extends AclTokenDefinition | AclRoleDefinition>(
-  given: Row,
-  digest: Digest,
-): { row: Row; policies: AclPolicyDefinition[] } {
-  const policies = (given.templatedPolicies ?? []).map((use) => policyDefinition(templatePolicy(use), digest))
-  const row: AclTokenDefinition | AclRoleDefinition = {
-    ...given,
-    policies: [...new Set([...given.policies, ...policies.map(({ id }) => id)])],
-  }
-  delete row.templatedPolicies
-  if ('accessor' in row) for (const field of ['name', 'authMethod', 'isCopy'] as const) delete row[field]
-  return { row: row as Row, policies }
-}

@@ -119,7 +119,7 @@ export const anonymousAccessor = '00000000-0000-0000-0000-000000000002'
 export const anonymousSecret = 'anonymous'
 /** The policy that allows everything. */
 export const managementPolicyId = '00000000-0000-0000-0000-000000000001'
-/** The policy that allows reading everything; from `newerApiFormat` on. */
+/** The policy that allows reading everything. */
 export const readOnlyPolicyId = '00000000-0000-0000-0000-000000000002'
 
 /** The state of access control, read-only. Watch topic `acl`. */

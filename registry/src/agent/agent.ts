@@ -36,7 +36,6 @@ import {
 } from '../model.ts'
 import type { Replica } from '../replica/replica.ts'
 import { expectKnownFormat } from '../replica/restore.ts'
-import { aclFormat } from '../store/acl/acl-commands.ts'
 import type { Command } from '../store/command.ts'
 import { hasPeersOf } from '../store/network/network-peers.ts'
 import { Store } from '../store/store.ts'
@@ -174,7 +173,7 @@ export class Agent implements AgentApi {
   static async open(io: Io, options: AgentOptions): Promise<Agent> {
     await io.disk.lock()
     const nodeFile = await openNodeFile(io, options.nodeId, options.rejoinAfterLeave)
-    if (options.server) await expectKnownFormat(io.disk, nodeFile.build)
+    if (options.server) await expectKnownFormat(io.disk, nodeFile.build, options.formatMax)
     const store = new Store(options.formatMax)
     const localState = await LocalState.open(io, {
       ...options,
@@ -211,7 +210,7 @@ export class Agent implements AgentApi {
     this.#rpc = rpc
     io.network.onFrame('rpc', frameReceiver(rpc, replica, io, options))
     const servers = () => this.#pools.servers().map(({ rpcAddress }) => rpcAddress)
-    const apply = (index: Index, data: Uint8Array) => applyObserved(store, io, index, data)
+    const apply = (index: Index, data: Uint8Array) => void store.apply(index, data)
     const beginRestore = () => store.beginRestore()
     const replication =
       replica === undefined
@@ -742,13 +741,6 @@ async function openServerLog(io: Io, options: AgentOptions, nodeFile: NodeFile, 
   expectMatchingLog(nodeFile, replica.status)
   await writePeersInfo(io)
   return replica
-}
-
-/** On a non-server agent: applies an entry, and drops secrets that servers sent while the cluster's level was lower. */
-function applyObserved(store: Store, { cipher }: Io, index: Index, data: Uint8Array): void {
-  const before = store.level
-  store.apply(index, data)
-  if (before < aclFormat && store.level >= aclFormat) store.forgetSecrets(cipher.sha256)
 }
 
 /** This node as anti-entropy registers it in the catalog. */

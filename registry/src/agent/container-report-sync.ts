@@ -7,13 +7,7 @@ import { type ContainerReport, reportLease } from '../api/container-reports.ts'
 import type { Io } from '../io/io.ts'
 import { type Millis, type NodeName, privateNetworkService } from '../model.ts'
 import type { Command } from '../store/command.ts'
-import {
-  type ContainerReportCommand,
-  containerReportsFormat,
-  type HostReport,
-  isReportCurrent,
-  reportOf,
-} from '../store/container-reports.ts'
+import { type ContainerReportCommand, type HostReport, isReportCurrent, reportOf } from '../store/container-reports.ts'
 import type { StoreView } from '../store/view.ts'
 import type { AccessControl } from './acl/access-control.ts'
 import type { ContainerReportApi } from './agent-api.ts'
@@ -66,8 +60,8 @@ export class ContainerReportSync implements ContainerReportApi {
   }
 
   tick(now: Millis): void {
-    const { io, view, replication, acl, write } = this.#options
-    if (now < this.#dueAt || this.#isWriting || view.level < containerReportsFormat || replication.leader === '') return
+    const { io, replication, acl, write } = this.#options
+    if (now < this.#dueAt || this.#isWriting || replication.leader === '') return
     this.#dueAt = now + checkInterval
     const command = now < this.#expiresAt ? this.#update() : this.#expiry()
     if (command === undefined) return

@@ -8,7 +8,7 @@ import { BadRequest } from '../errors.ts'
 import type { Io } from '../io/io.ts'
 import type { Millis, NodeName } from '../model.ts'
 import type { Command } from '../store/command.ts'
-import { noticesFormat, sourcesMax } from '../store/notices.ts'
+import { sourcesMax } from '../store/notices.ts'
 import { caseFolded } from '../store/table.ts'
 import type { StoreView } from '../store/view.ts'
 import type { AccessControl } from './acl/access-control.ts'
@@ -77,7 +77,7 @@ export class NoticeBoard implements NoticesApi {
     this.#dueAt = now + compareInterval
     const { io, view, node, replication, acl, write } = this.#options
     const wanted = this.#lists()
-    if (view.level < noticesFormat || replication.leader === '') return
+    if (replication.leader === '') return
     const stored = this.#stored()
     const changed = [...new Set([...wanted.keys(), ...stored.keys()])].filter(
       (source) => !isDeepStrictEqual(wanted.get(source) ?? [], stored.get(source) ?? []),

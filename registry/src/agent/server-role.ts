@@ -1,8 +1,3 @@
-/**
- * The work of a server: it votes and keeps the log, bootstraps the cluster, answers other agents, holds sessions, and
- * as the leader looks after members and the catalog. Relies on `Agent` for everything that all agents have.
- */
-import { firstFormat } from '../format-versions.ts'
 import type { GossipEvent } from '../gossip/gossip.ts'
 import { addressText } from '../io/address.ts'
 import type { Io } from '../io/io.ts'
@@ -115,7 +110,7 @@ export class ServerRole {
       datacenter: agent.datacenter,
       heartbeatInterval: agent.raft.heartbeatInterval,
       autopilot: agent.autopilot ?? autopilotDefault,
-      access: accessDuties(agent),
+      initialManagement: initialManagementSecret(agent),
     })
     this.#merge = new Reconciler({
       work: () => merge.run(),
@@ -185,12 +180,12 @@ export class ServerRole {
 
   /** Writes to the node file which cluster this server belongs to. */
   saveCluster(): void {
-    const { agent, store, replication, nodeFile } = this.#options
+    const { agent, replication, nodeFile } = this.#options
     const { cluster, peers } = replication
     // Only once the log is on the disk: after a crash in between, the next start would report that the log is missing.
     if (cluster !== '' && (this.#hadLog || this.replica.status.walSyncs > 0)) {
       const voters = isVoter(this.replica.status.configuration, nodeFile.id) ? peers.length : 0
-      void nodeFile.saveCluster(cluster, voters, store.level === firstFormat ? undefined : agent.build)
+      void nodeFile.saveCluster(cluster, voters, agent.build)
     }
   }
 
@@ -304,12 +299,8 @@ function tokenSource({ acl, datacenter }: AgentOptions): string | undefined {
     : undefined
 }
 
-function accessDuties(agent: AgentOptions) {
-  const { enabled = false, defaultPolicy = 'allow' } = agent.acl ?? {}
-  // Where tokens are copied, this one comes from the primary datacenter like all others.
-  const initialManagement = tokenSource(agent) === undefined ? (agent.acl?.initialManagement ?? '') : ''
-  return {
-    denies: enabled && defaultPolicy === 'deny',
-    initialManagement: enabled ? initialManagement : '',
-  }
+/** '' where the cluster needs no such token. Where tokens are copied, it comes from the primary datacenter like all others. */
+function initialManagementSecret(agent: AgentOptions): string {
+  const { enabled = false, initialManagement = '' } = agent.acl ?? {}
+  return enabled && tokenSource(agent) === undefined ? initialManagement : ''
 }

@@ -31,7 +31,7 @@ export interface ProjectShape {
 export interface ProjectHostShape {
   Name: string
   /**
-   * How much is known about the host's containers. `basic`: only their names and whether they run, during an upgrade.
+   * How much is known about the host's containers. `basic`: only their names and whether they run.
    * `unreachable` and `outdated`: only their last state, because the host is down, or does not report, or the cluster has no leader.
    */
   Report: 'current' | 'basic' | 'outdated' | 'unreachable'

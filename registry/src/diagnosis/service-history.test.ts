@@ -2,10 +2,11 @@ import assert from 'node:assert/strict'
 import * as fc from 'fast-check'
 import { check, EventLog, node, service } from '../../test/store/samples.ts'
 import { drainingOutput, startingOutput } from '../api/container-meta.ts'
-import { newerApiFormat, newestFormat } from '../format-versions.ts'
+import { newestFormat } from '../format-versions.ts'
 import { isHealthy } from '../health/worst-status.ts'
 import { nodeMaintenanceId, serfHealthId } from '../model.ts'
 import type { Command } from '../store/command.ts'
+import { newerApiFormat } from '../store/migrations/log-levels.ts'
 import { type Period, ServiceHistories } from './service-history.ts'
 
 const minute = 60_000

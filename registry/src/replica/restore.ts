@@ -33,11 +33,15 @@ interface RestoredReplica {
  * @param build the version of Rollcall that used it last, if known
  * @throws TooNew for a log that only a newer build understands
  */
-export async function expectKnownFormat(disk: Disk, build: string | undefined): Promise<void> {
+export async function expectKnownFormat(
+  disk: Disk,
+  build: string | undefined,
+  formatMax = newestFormat,
+): Promise<void> {
   for (const name of await disk.list(walFolder)) {
     const file = `${walFolder}/${name}`
     const level = decodeSegmentHeader((await disk.read(file, 0, segmentHeaderLength)) ?? new Uint8Array())?.level
-    if (level !== undefined && level > newestFormat) throw new TooNew(file, level, newestFormat, build)
+    if (level !== undefined && level > formatMax) throw new TooNew(file, level, formatMax, build)
   }
 }
 

@@ -17,7 +17,7 @@
  *   after it. `compact` deletes the oldest segments once snapshots cover their entries; each segment repeats the term
  *   and the vote, so nothing else is lost.
  * - Each segment names the level (`levels.ts`) that it takes to understand it. A record that takes a higher one begins a
- *   new segment, so that older builds refuse the log at their start, before they meet a record that they do not know.
+ *   new segment, so that a build without that level refuses the log at its start, before it meets a record that it does not know.
  *   The level never falls.
  * - Each segment is filled with zeros ahead of its end. Then most syncs need not save a new file size, and there is
  *   space for votes when the disk is full. `full` is set as soon as the zeros cannot be renewed, long before a save has
@@ -155,9 +155,6 @@ export class Wal {
   ): Promise<{ wal: Wal; recovered: Recovered }> {
     const settings = { ...walOptionsDefault, covered: 0, ...options }
     const state = await recover(disk, folder, random, settings)
-    const { formatMax = newestFormat } = settings
-    const newer = state.segments.find(({ level }) => level > formatMax)
-    if (newer !== undefined) throw new TooNew(newer.file, newer.level, formatMax)
     settings.expect?.(state.log.entries, state.log.start)
     await state.repair()
     const wal = new Wal(disk, folder, settings, state)
@@ -405,8 +402,9 @@ async function recoverNumbered(
   numbers: number[],
   options: OpenOptions,
 ): Promise<WalState> {
+  const { formatMax = newestFormat } = options
   try {
-    return await recoverFrom(disk, folder, random, numbers)
+    return await recoverFrom(disk, folder, random, numbers, formatMax)
   } catch (error) {
     if (!(error instanceof Corrupt)) throw error
     const strays = await foreignSegments(disk, folder, numbers, options.logId)
@@ -419,7 +417,7 @@ async function recoverNumbered(
         .join('; ')
       return { ...state, damage: { reason, superfluous: [...files, ...(state.damage?.superfluous ?? [])] } }
     }
-    const whole = await recoverIntactEnd(disk, folder, random, { numbers, covered: options.covered })
+    const whole = await recoverIntactEnd(disk, folder, random, { formatMax, numbers, covered: options.covered })
     if (whole === undefined) throw error
     const superfluous = numbers.slice(0, numbers.indexOf(whole.segments[0]!.number))
     return {
@@ -452,11 +450,11 @@ async function recoverIntactEnd(
   disk: Disk,
   folder: string,
   random: Random,
-  { numbers, covered }: { numbers: number[]; covered: Index },
+  { numbers, covered, formatMax }: { numbers: number[]; covered: Index; formatMax: FormatVersion },
 ): Promise<WalState | undefined> {
   for (let from = 1; from < numbers.length; from++) {
     try {
-      const state = await recoverFrom(disk, folder, random, numbers.slice(from))
+      const state = await recoverFrom(disk, folder, random, numbers.slice(from), formatMax)
       const { start, entries, hardState } = state.log
       const begins = start?.index ?? (entries[0] === undefined ? undefined : entries[0].index - 1)
       // Each segment begins with the hard state. Without entries it does not show where the earlier ones ended.
@@ -468,7 +466,13 @@ async function recoverIntactEnd(
   return undefined
 }
 
-async function recoverFrom(disk: Disk, folder: string, random: Random, numbers: number[]): Promise<WalState> {
+async function recoverFrom(
+  disk: Disk,
+  folder: string,
+  random: Random,
+  numbers: number[],
+  formatMax: FormatVersion,
+): Promise<WalState> {
   let logId: Uint8Array | undefined
   let nextBatch: number | undefined
   const repairs: (() => Promise<void>)[] = []
@@ -505,7 +509,7 @@ async function recoverFrom(disk: Disk, folder: string, random: Random, numbers: 
       state.tornBytes += bytes.length
       break
     }
-    if (header.level > newestFormat) throw new TooNew(file, header.level, newestFormat)
+    if (header.level > formatMax) throw new TooNew(file, header.level, formatMax)
     if (
       header.segment !== number ||
       (logId !== undefined && Buffer.compare(header.logId, logId) !== 0) ||

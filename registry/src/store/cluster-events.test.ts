@@ -5,10 +5,9 @@ import { assertMentions } from '../../../test/mentions.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
 import { bytesOf, check, EventLog, Log, node, service, session, sessionUuid } from '../../test/store/samples.ts'
 import { startedCause, startingOutput } from '../api/container-meta.ts'
-import { newerApiFormat } from '../format-versions.ts'
 import type { CheckResult, ClusterEvent } from '../model.ts'
-import { eventsFormat } from './cluster-events.ts'
 import type { Command } from './command.ts'
+import { eventsFormat, newerApiFormat } from './migrations/log-levels.ts'
 
 const minute = 60_000
 const web = service('web', { port: 8080 })

@@ -13,15 +13,11 @@
  * Time is that of the agents that write. Where their clocks differ by more than a second, more than 100 may be kept.
  */
 import { recoveryService } from '../api/backup-reports.ts'
-import type { FormatVersion } from '../format-versions.ts'
 import type { ClusterEvent, ClusterEventKind, Index, Millis } from '../model.ts'
 import type { EventDraft } from './state-changes.ts'
 import { caseFolded, separator, Table } from './table.ts'
 import type { EventRows } from './view.ts'
 import type { Watchers } from './watchers.ts'
-
-/** From this level on, commands say when and why they were written, and events are derived from them. */
-export const eventsFormat: FormatVersion = 3
 
 const rowsMax = 10_000
 const bytesMax = 2 * 1024 * 1024

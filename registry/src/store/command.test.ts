@@ -15,11 +15,11 @@ import {
 } from './command.ts'
 
 describe('commands', () => {
-  it('are the same after encoding and decoding, at every level', async () => {
+  it('are the same after encoding and decoding', async () => {
     await fc.assert(
-      fc.property(anyCommand, fc.constantFrom(1, 2), (command, level) => {
+      fc.property(anyCommand, (command) => {
         // Clones have only plain records, and arrays of bytes in place of buffers.
-        const decoded = structuredClone(decodeCommand(encodeCommand(command, undefined, level)))
+        const decoded = structuredClone(decodeCommand(encodeCommand(command)))
         assert.deepEqual(decoded, structuredClone(command))
       }),
     )
@@ -71,16 +71,10 @@ describe('commands', () => {
     assert.throws(() => asDecoded({ type: 'kv.set', key: 'a', value: Buffer.alloc(0), flags: 'x' }), BadRequest)
   })
 
-  it('say when, why and for whom they were written, as far as the level of the cluster knows', () => {
+  it('say when, why and for whom they were written', () => {
     const command = attributed({ type: 'catalog.register', node: node('n'), checks: [], cause: 'a test' }, 'accessor')
     const written = dated(command, 1.4)
-    const occasion = (level: number) => {
-      const { at, cause, by } = decodeCommand(encodeCommand(written, undefined, level))
-      return { at, cause, by }
-    }
-    assert.deepEqual(occasion(4), { at: 1, cause: 'a test', by: 'accessor' })
-    assert.deepEqual(occasion(3), { at: 1, cause: 'a test', by: undefined })
-    assert.deepEqual(occasion(2), { at: undefined, cause: undefined, by: undefined })
+    assert.partialDeepStrictEqual(decodeCommand(encodeCommand(written)), { at: 1, cause: 'a test', by: 'accessor' })
     const set: Command = { type: 'kv.set', key: 'a', value: Buffer.alloc(0), flags: '0' }
     assert.deepEqual(dated(attributed(set, 'accessor'), 1), set, 'makes no event')
   })

@@ -6,7 +6,7 @@
 import { pack } from 'msgpackr/pack'
 import { unpack } from 'msgpackr/unpack'
 import { BadRequest } from '../errors.ts'
-import { type FormatVersion, firstFormat, newerApiFormat } from '../format-versions.ts'
+import { type FormatVersion, firstFormat } from '../format-versions.ts'
 import type {
   AutopilotConfiguration,
   CheckId,
@@ -23,7 +23,7 @@ import type {
   SessionDefinition,
   SessionId,
 } from '../model.ts'
-import { type AclCommand, aclFormat, aclShapes, isOfNewerApi } from './acl/acl-commands.ts'
+import { type AclCommand, aclShapes } from './acl/acl-commands.ts'
 import { type SecurityCommand, securityShapes } from './cluster-security.ts'
 import {
   excerpt,
@@ -44,22 +44,21 @@ import {
   validateSession,
 } from './command-validation.ts'
 import { type ConfigCommand, configShapes } from './config-entries.ts'
-import { type ContainerReportCommand, containerReportsFormat, validateReportCommand } from './container-reports.ts'
-import { writtenCommand } from './kv/value-encoding.ts'
-import { type NamingCommand, namingFormat, namingShapes } from './naming.ts'
-import { type NetworkPeerCommand, networkPeerShapes, networkPeersFormat } from './network/peer-commands.ts'
-import { type NoticeCommand, noticeShapes, noticesFormat } from './notices.ts'
+import { type ContainerReportCommand, validateReportCommand } from './container-reports.ts'
+import { type NamingCommand, namingShapes } from './naming.ts'
+import { type NetworkPeerCommand, networkPeerShapes } from './network/peer-commands.ts'
+import { type NoticeCommand, noticeShapes } from './notices.ts'
 import { type Operation, type OperationError, type OperationResult, validateOperation } from './operation.ts'
 import { type ReplacementPair, type ReplacementRow, replacementRows } from './replacement.ts'
 import type { WriteId } from './write-deduplication.ts'
 
-/** Context for the event log (`cluster-events.ts`), written from its level on. Commands without `at` make no events. */
+/** Context for the event log (`cluster-events.ts`). Commands without `at` make no events. */
 type Occasion = {
   /** Wall clock of the agent that writes the command. */
   at?: Millis
   /** Why the command is written, in words: the Docker event or the API call. Never a secret. */
   cause?: string
-  /** The accessor of the token that requested the command. Written from `aclFormat` on. */
+  /** The accessor of the token that requested the command. */
   by?: string
 }
 
@@ -111,9 +110,9 @@ export type Command =
   | { type: 'replacement.take'; id: string; parts: number }
   /** Discards the replacement. A missing one is not an error. */
   | { type: 'replacement.drop'; id: string }
-  /** Raises the level of the cluster, see `levels.ts`. The leader has made sure that every agent knows it. Never lowers it. */
+  /** Raises the level of the cluster, see `format-versions.ts`. Never lowers it. */
   | { type: 'level.set'; level: FormatVersion }
-  /** Records an event that changes nothing else in the state. From `eventsFormat` on. */
+  /** Records an event that changes nothing else in the state. */
   | ({ type: 'event.add'; kind: ClusterEventKind; node: NodeName } & Occasion)
   | (AclCommand & Occasion)
   | (SecurityCommand & Occasion)
@@ -142,13 +141,9 @@ export type Result = Applied | { error: string }
 /** A command as it is in the log, with the id of the write. */
 export type LoggedCommand = Command & { from?: WriteId } & Occasion
 
-/**
- * Encodes as MessagePack with plain maps. Text becomes well-formed Unicode: a lone surrogate is U+FFFD on every replica.
- * @param level the level of the cluster that will log the command
- */
-export function encodeCommand(command: Command, from?: WriteId, level: FormatVersion = firstFormat): Uint8Array {
-  const written = writtenCommand(command, level)
-  return pack(from === undefined ? written : { ...written, from })
+/** Encodes as MessagePack with plain maps. Text becomes well-formed Unicode: a lone surrogate is U+FFFD on every replica. */
+export function encodeCommand(command: Command, from?: WriteId): Uint8Array {
+  return pack(from === undefined ? command : { ...command, from })
 }
 
 /** The length of a command's map header, which has the number of fields. The type follows it. */
@@ -211,18 +206,6 @@ export function asDecoded(sent: LoggedCommand): LoggedCommand | undefined {
   validateOperation(sent)
   if (sent.from !== undefined) sender(sent.from)
   return sent.key.isWellFormed() ? sent : undefined
-}
-
-/** The level that a cluster must have before the command is in its log: agents of older builds would stop at it. */
-export function requiredFormat(command: Command): FormatVersion {
-  if (command.type === 'replacement.add') return Math.max(firstFormat, ...command.rows.map(requiredFormat))
-  if (command.type.startsWith('network.')) return networkPeersFormat
-  if (command.type === 'containers.update') return containerReportsFormat
-  if (Object.hasOwn(configShapes, command.type)) return newerApiFormat
-  if (command.type.startsWith('acl.') && isOfNewerApi(command as AclCommand)) return newerApiFormat
-  if (Object.hasOwn(noticeShapes, command.type)) return noticesFormat
-  if (command.type.startsWith('naming.')) return namingFormat
-  return command.type.startsWith('acl.') || command.type.startsWith('security.') ? aclFormat : firstFormat
 }
 
 /** The command with the time, if it can make an event. */

@@ -1,6 +1,6 @@
 /**
  * Configuration entries of Consul's service mesh, intentions among them. They have no effect here: programs that write one expect
- * to read it again. The front ends know their kinds and contents. From `newerApiFormat` on.
+ * to read it again. The front ends know their kinds and contents.
  */
 import type { ConfigEntry, ConfigEntryDefinition, Index } from '../model.ts'
 import { rowKey } from './catalog/rows.ts'

@@ -1,4 +1,4 @@
-/** The containers of multi-host projects, as their hosts last reported them. From `containerReportsFormat` on. */
+/** The containers of multi-host projects, as their hosts last reported them. */
 import {
   type ContainerReport,
   containerEnds,
@@ -11,7 +11,6 @@ import {
   reportLimits,
 } from '../api/container-reports.ts'
 import { isProjectName, readProjects } from '../api/projects.ts'
-import type { FormatVersion } from '../format-versions.ts'
 import { type Check, type Index, type NodeName, privateNetworkService, serfHealthId } from '../model.ts'
 import {
   expectBoolean,
@@ -26,8 +25,6 @@ import {
 } from './command-validation.ts'
 import { caseFolded } from './table.ts'
 import type { Location, StoreView } from './view.ts'
-
-export const containerReportsFormat: FormatVersion = 8
 
 export interface HostReport extends ContainerReport {
   node: NodeName

@@ -1,11 +1,12 @@
 /**
- * Fields that rows have from `newerApiFormat` on. Older builds skip them in a command, so below that level every replica does, and
- * the states stay equal. A field without a value is absent: most rows keep their size. Each function copies in a fixed order,
+ * Fields that rows have from `newerApiFormat` on. They are skipped in a command of a lower level (`migrations/log-levels.ts`).
+ * A field without a value is absent: most rows keep their size. Each function copies in a fixed order,
  * because snapshots are compared byte by byte.
  */
 import type { AclTokenDefinition, Grants } from '../acl/model.ts'
-import { type FormatVersion, newerApiFormat } from '../format-versions.ts'
+import type { FormatVersion } from '../format-versions.ts'
 import type { CheckResult, ServiceDefinition } from '../model.ts'
+import { newerApiFormat } from './migrations/log-levels.ts'
 
 type ServiceFields = Pick<ServiceDefinition, 'socketPath' | 'ports' | 'locality'>
 type CheckFields = Pick<CheckResult, 'interval' | 'timeout'>

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { autopilotDefault } from '../model.ts'
 import type { Command } from './command.ts'
-import { namingFormat } from './naming.ts'
+import { namingFormat } from './migrations/log-levels.ts'
 import { encodeCommand, Store } from './store.ts'
 
 function storeAfter(...commands: Command[]): Store {

@@ -1,13 +1,10 @@
 /**
- * How the cluster names the services of containers, and which programs still ask for former names. From `namingFormat` on; a cluster
- * below it has the scheme `image`.
+ * How the cluster names the services of containers, and which programs still ask for former names. A cluster has the scheme `image`
+ * unless it began with another one.
  */
 import { isNamingScheme, type NamingScheme, namingSchemes } from '../api/container-meta.ts'
-import type { FormatVersion } from '../format-versions.ts'
 import type { Millis, NodeName, ServiceName } from '../model.ts'
 import { expectIndex, expectText, type Fields, malformedField } from './command-validation.ts'
-
-export const namingFormat: FormatVersion = 5
 
 /** A program has asked an agent for a name that ends with the scheme `both`. */
 interface FormerNameUse {

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { aclToken, aclUuid, authMethod, bytesOf, check, EventLog, node, service } from '../../test/store/samples.ts'
 import { readOnlyPolicyId } from '../acl/model.ts'
-import { newerApiFormat } from '../format-versions.ts'
-import { type Command, requiredFormat } from './command.ts'
+import type { Command } from './command.ts'
+import { newerApiFormat } from './migrations/log-levels.ts'
 import { Store } from './store.ts'
 
 const ofService = { socketPath: '/run/s', ports: [{ name: 'http', port: 80, isDefault: true }] }
@@ -37,14 +37,13 @@ function filled() {
 }
 
 describe('the level that stores what programs of newer Consuls write', () => {
-  it('below it, newer fields change no byte of the state, as on older builds', () => {
+  it('below it, newer fields change no byte of the state, as when the log was written', () => {
     const [given, plain] = [new EventLog(newerApiFormat - 1), new EventLog(newerApiFormat - 1)]
     given.apply(registration)
     given.apply(rows[2])
     plain.register(node('n1'), service('web'), check('c'))
     plain.apply({ type: 'acl.token.set', token: aclToken(1), create: true })
     assert.deepEqual(bytesOf(given.store.snapshot()), bytesOf(plain.store.snapshot()))
-    assert.deepEqual(rows.map(requiredFormat), Array(4).fill(newerApiFormat))
   })
 
   it('a state of the level before rises to it, and gets the policy that reads everything', () => {

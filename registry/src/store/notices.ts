@@ -1,6 +1,5 @@
-/** The notices of all hosts, and whether ports of containers get a check by default. From `noticesFormat` on. */
+/** The notices of all hosts, and whether ports of containers get a check by default. */
 import { type Notice, noticeFactsMax, noticesMax, noticeTextMax } from '../api/notices.ts'
-import type { FormatVersion } from '../format-versions.ts'
 import type { NodeName } from '../model.ts'
 import {
   expectBoolean,
@@ -14,7 +13,6 @@ import {
 } from './command-validation.ts'
 import { caseFolded } from './table.ts'
 
-export const noticesFormat: FormatVersion = 6
 /** The most sources of notices per node. */
 export const sourcesMax = 20
 

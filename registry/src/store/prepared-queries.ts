@@ -6,7 +6,6 @@
 import type { Index, PreparedQuery, PreparedQueryDefinition, SessionId } from '../model.ts'
 import type { Result } from './command.ts'
 import { normalizedId, parseSessionId, type Sessions } from './kv/sessions.ts'
-import { queryWithoutSecret, type Sha256 } from './secrets.ts'
 import { caseFolded, separator, sortKey, Table } from './table.ts'
 import type { Watchers } from './watchers.ts'
 
@@ -94,16 +93,6 @@ export class PreparedQueryTable {
   sessionEnded(index: Index, session: SessionId): void {
     if (this.#queries.size === 0) return
     for (const query of this.#bySession.withPrefix(session + separator)) this.#remove(index, query)
-  }
-
-  /** Replaces the captured tokens by their hashes. Changes no index: answers stay the same. */
-  forgetSecrets(sha256: Sha256): void {
-    for (const query of this.all()) {
-      if (query.token === '') continue
-      const row = queryWithoutSecret(query, sha256)
-      this.#queries.set(row.id, row)
-      this.#addToIndexes(row)
-    }
   }
 
   get(id: string): PreparedQuery | undefined {

@@ -8,11 +8,12 @@
  * the index they know. With the indexes of the archive, some would wait too long, and some would overwrite values that they
  * have never seen.
  */
-import { newerApiFormat } from '../format-versions.ts'
+
 import type { Index, RaftIndexes, Session, SessionId } from '../model.ts'
 import { restoredAclState } from './acl/acls.ts'
 import type { Command } from './command.ts'
 import { type LockDelay, type LocksState, lockDelayMax } from './kv/locks.ts'
+import { newerApiFormat } from './migrations/log-levels.ts'
 import type { StoreState } from './snapshot.ts'
 import { sortKey, Table } from './table.ts'
 
@@ -29,15 +30,11 @@ export const replacementRows = [
   'query.set',
   'coordinates.update',
   'autopilot.set',
-  // From `aclFormat` on.
   'acl.token.set',
   'acl.policy.set',
   'acl.role.set',
-  // From `namingFormat` on.
   'naming.set',
-  // From `noticesFormat` on.
   'defaultChecks.set',
-  // From `newerApiFormat` on.
   'acl.method.set',
   'acl.rule.set',
   'config.set',
@@ -97,7 +94,7 @@ export function restoredState(index: Index, next: StoreState, before: StoreState
     queries: { changed: index, queries: next.queries.queries.map(stamped) },
     clusterEvents: before.clusterEvents,
     acls: restoredAclState(index, next.acls, before.acls),
-    // Snapshots below their level do not have the index, so it must not move there.
+    // Below the level of configuration entries, a restore does not move their index.
     configEntries:
       before.level < newerApiFormat
         ? before.configEntries

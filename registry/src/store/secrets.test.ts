@@ -19,26 +19,20 @@ describe('a store without secrets', () => {
         const server = new Log()
         const observer = new Store()
         for (const [at, command] of commands.entries()) {
-          const data = encodeCommand(command, undefined, server.store.level)
+          const data = encodeCommand(command)
           const index = server.next++
           const result = server.store.apply(index, data)
           if (at < joinsAt) continue
-          const hasMissedEntries = at === joinsAt && at > 0
-          if (command.type === 'level.set' && observer.level < newestFormat && !hasMissedEntries) {
-            observer.apply(index, data)
-            observer.forgetSecrets(sha256)
-            continue
-          }
           if (at === joinsAt) {
             observer.restore(server.store.snapshotWithoutSecrets(sha256))
             continue
           }
           const bare = canHaveSecrets(data) ? commandWithoutSecrets(data, sha256) : data
           if (bare !== data) sent++
-          if (server.store.level === newestFormat) assert.equal(Buffer.from(bare).includes('secret '), false)
+          assert.equal(Buffer.from(bare).includes('secret '), false)
           assert.deepEqual(observer.apply(index, bare), result)
         }
-        if (joinsAt >= commands.length || server.store.level < newestFormat) return
+        if (joinsAt >= commands.length) return
         const bytes = bytesOf(observer.snapshot())
         assert.equal(bytes.includes('secret '), false)
         assert.deepEqual(bytes, bytesOf(server.store.snapshotWithoutSecrets(sha256)))
@@ -60,24 +54,6 @@ describe('a store without secrets', () => {
     const captured = observer.acl.tokenByHash(query?.tokenHash ?? '')
     assert.deepEqual([captured?.accessor, captured?.secret], [aclToken(1).accessor, undefined])
     assert.equal(log.store.queries().value[0]?.token, 'secret 1', 'the server has it')
-  })
-
-  it('has none from before the cluster knew tokens', () => {
-    const log = new Log()
-    log.apply({ type: 'query.set', query: preparedQuery('q', { token: 'secret 1' }), create: true })
-    log.apply({
-      type: 'replacement.add',
-      id: 'x',
-      part: 0,
-      pairs: [],
-      rows: [{ type: 'query.set', query: preparedQuery('r', { token: 'secret 2' }), create: true }],
-    })
-    assert.equal(bytesOf(log.store.snapshotWithoutSecrets(sha256)).includes('secret '), true, 'former agents show it')
-    log.apply({ type: 'level.set', level: newestFormat })
-    const before = log.store.queries().index
-    log.store.forgetSecrets(sha256)
-    assert.equal(bytesOf(log.store.snapshot()).includes('secret '), false)
-    assert.deepEqual([log.store.queries().index, log.store.resolveQuery('q')?.tokenHash], [before, hashOf('secret 1')])
   })
 
   it('is told of other commands without a look inside', () => {

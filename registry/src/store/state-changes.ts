@@ -7,7 +7,7 @@
  */
 import { isDeepStrictEqual } from 'node:util'
 import { containerPhase, isStarting, startedCause } from '../api/container-meta.ts'
-import { type FormatVersion, newerApiFormat } from '../format-versions.ts'
+import type { FormatVersion } from '../format-versions.ts'
 import {
   type Check,
   type ClusterEvent,
@@ -21,7 +21,8 @@ import {
   serviceMaintenancePrefix,
 } from '../model.ts'
 import { containerEvents } from './container-events.ts'
-import { containerReportsFormat, type HostReport } from './container-reports.ts'
+import type { HostReport } from './container-reports.ts'
+import { containerReportsFormat, newerApiFormat } from './migrations/log-levels.ts'
 import type { PeerEvent } from './network/network-peers.ts'
 
 export type StateChange =

@@ -1,6 +1,8 @@
 /**
  * The replicated state machine: keys, catalog, sessions and prepared queries. Synchronous and deterministic: the same log gives
  * the same state, and the same bytes from `snapshot()`. It knows nothing of terms, leaders, time or files.
+ *
+ * The comparisons of levels replay old entries of the log, and are frozen: see `migrations/log-levels.ts`.
  */
 
 import type { AclView } from '../acl/model.ts'
@@ -26,19 +28,17 @@ import type {
   Session,
   SessionId,
 } from '../model.ts'
-import { aclFormat } from './acl/acl-commands.ts'
 import { Acls } from './acl/acls.ts'
 import { Autopilot, type AutopilotRow } from './autopilot.ts'
 import { Catalog, type Dependents } from './catalog/catalog.ts'
 import { CatalogReader } from './catalog/catalog-reader.ts'
 import type { CatalogRows } from './catalog/rows.ts'
-import { ClusterEvents, eventsFormat } from './cluster-events.ts'
+import { ClusterEvents } from './cluster-events.ts'
 import { applySecurity, noSecurity, type SecurityCommand, type SecurityState } from './cluster-security.ts'
 import { type Applied, type Command, decodeCommand, formatOf, type LoggedCommand, type Result } from './command.ts'
 import { ConfigEntries } from './config-entries.ts'
 import {
   type ContainerReportCommand,
-  containerReportsFormat,
   type HostReport,
   noContainerReports,
   reportOf,
@@ -50,11 +50,20 @@ import type { Intention, IntentionQuery } from './intentions.ts'
 import { Kv, pairsWithHolders } from './kv/kv.ts'
 import type { LockDelay } from './kv/locks.ts'
 import { missingSession, normalizedId, Sessions } from './kv/sessions.ts'
-import { applyNaming, type Naming, namingFormat, namingOf } from './naming.ts'
+import {
+  aclFormat,
+  containerReportsFormat,
+  eventsFormat,
+  formatOfReplacement,
+  namingFormat,
+  networkPeersFormat,
+  noticesFormat,
+} from './migrations/log-levels.ts'
+import { applyNaming, type Naming, namingOf } from './naming.ts'
 import { catalogHosts } from './network/catalog-hosts.ts'
 import { applyNetworkPeers, type NetworkPeers, noNetworkPeers } from './network/network-peers.ts'
-import { type NetworkPeerCommand, networkPeersFormat } from './network/peer-commands.ts'
-import { type NoticeList, noticesFormat, withNoticeList } from './notices.ts'
+import type { NetworkPeerCommand } from './network/peer-commands.ts'
+import { type NoticeList, withNoticeList } from './notices.ts'
 import type { ReadOperation } from './operation.ts'
 import { readOwnerships } from './ownerships.ts'
 import { PreparedQueryTable } from './prepared-queries.ts'
@@ -159,15 +168,9 @@ export class Store implements StoreView {
     return writeSnapshot(this.#state())
   }
 
-  /** A snapshot for non-servers. Below `aclFormat`, where no token is in force, it is the same as `snapshot`. */
+  /** A snapshot for non-servers. */
   snapshotWithoutSecrets(sha256: Sha256): Iterable<Uint8Array> {
     return writeSnapshot(this.#state(), sha256)
-  }
-
-  /** Removes the secrets that a non-server agent received before the cluster reached `aclFormat`. */
-  forgetSecrets(sha256: Sha256): void {
-    this.#queries.forgetSecrets(sha256)
-    this.#replacement?.store.forgetSecrets(sha256)
   }
 
   /**
@@ -211,7 +214,7 @@ export class Store implements StoreView {
       networkPeers: this.#networkPeers,
       hasDefaultChecks: this.#hasDefaultChecks,
       clusterEvents: this.#clusterEvents.state(),
-      origins: this.#origins.rows(this.#level),
+      origins: this.#origins.rows(),
       replacement: replacement && {
         id: replacement.id,
         parts: replacement.parts,
@@ -737,9 +740,4 @@ export class Store implements StoreView {
       level: () => this.#level,
     }
   }
-}
-
-/** A replacement state has the level of the cluster from `aclFormat` on. Former builds left it at the first. */
-function formatOfReplacement(level: FormatVersion): FormatVersion {
-  return level < aclFormat ? firstFormat : level
 }

@@ -225,7 +225,7 @@ interface QueryReads {
 /** The log of events. */
 export interface EventReads {
   /**
-   * The cluster's events, newest first; at level 3 and above (`eventsFormat`). The rows are those of this moment, and
+   * The cluster's events, newest first. The rows are those of this moment, and
    * are looked up as they are taken, so taking the first few costs little. Watch topic `clusterEvents`.
    */
   clusterEvents(): EventRows

@@ -1,15 +1,6 @@
-/**
- * Applies each write once, even if it arrives several times. An agent that does not learn the outcome of a write sends it again
- * under the same number. The first copy in the log is applied, and later ones return its result (Raft thesis, §6.3). The table
- * is part of the replicated state, so it survives a change of leader and is in every snapshot.
- *
- * Once the sender has settled a number, because the write was answered or given up, its result is forgotten and late copies are
- * never applied: they could undo newer writes.
- */
-import type { FormatVersion } from '../format-versions.ts'
 import type { Index } from '../model.ts'
 import type { Result } from './command.ts'
-import { readResult, writtenResult } from './kv/value-encoding.ts'
+import { readResult } from './kv/value-encoding.ts'
 
 /** A random text for each start of an agent. */
 export type OriginId = string
@@ -17,8 +8,8 @@ export type OriginId = string
 /** Identifies a write. `sequence` rises by one with each write of an agent; results up to `settled` are no longer needed. */
 export type WriteId = readonly [origin: OriginId, sequence: number, settled: number]
 
-/** An origin as stored in a snapshot. The results are those of `writtenResult`. */
-export type OriginRow = [id: OriginId, settled: number, last: Index, results: [sequence: number, result: unknown][]]
+/** An origin as stored in a snapshot. */
+export type OriginRow = [id: OriginId, settled: number, last: Index, results: [sequence: number, result: Result][]]
 
 interface Origin {
   settled: number
@@ -67,19 +58,10 @@ export class WriteDeduplication {
     for (const [id, { last }] of [...this.#origins]) if (last <= upTo) this.#origins.delete(id)
   }
 
-  /**
-   * The origins in id order, so that equal states have equal bytes.
-   * @param level the level of the cluster
-   */
-  rows(level: FormatVersion): OriginRow[] {
+  /** The origins in id order, so that equal states have equal bytes. */
+  rows(): OriginRow[] {
     return [...this.#origins]
-      .map(([id, { settled, last, results }]): OriginRow => {
-        const written = [...results].map(([sequence, result]): [number, unknown] => [
-          sequence,
-          writtenResult(result, level),
-        ])
-        return [id, settled, last, written.sort(([a], [b]) => a - b)]
-      })
+      .map(([id, { settled, last, results }]): OriginRow => [id, settled, last, [...results].sort(([a], [b]) => a - b)])
       .sort(([a], [b]) => (a < b ? -1 : 1))
   }
 }

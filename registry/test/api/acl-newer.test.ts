@@ -7,7 +7,7 @@ import { readOnlyPolicyId } from '../../src/acl/model.ts'
 import { policyRules } from '../../src/acl/policy-rules.ts'
 import { templateRules } from '../../src/acl/policy-templates.ts'
 import type { AclPolicyShape, AclTokenShape } from '../../src/api/acl-shapes.ts'
-import { newerApiFormat } from '../../src/format-versions.ts'
+import { newestFormat } from '../../src/format-versions.ts'
 import { aclRole, aclToken, aclUuid, authMethod } from '../store/samples.ts'
 import { SingleNode } from './single-node.ts'
 import { addToken } from './token-with-rules.ts'
@@ -15,7 +15,7 @@ import { addToken } from './token-with-rules.ts'
 const web = { TemplateName: 'builtin/service', TemplateVariables: { name: 'web' } }
 const method = authMethod('ci')
 
-function guardedNode(level = newerApiFormat) {
+function guardedNode(level = newestFormat) {
   const node = new SingleNode({ level, acl: { enabled: true, defaultPolicy: 'deny' } })
   addToken(node, 'root', 'acl = "write"')
   const ask = async (request: string, body?: unknown) => {

@@ -1,7 +1,7 @@
 /** A server of dc2 copies access control from one of dc1, through the HTTP API there. */
 import assert from 'node:assert/strict'
 import { setImmediate as turn } from 'node:timers/promises'
-import { assertMentions, mentioning, mentions } from '../../../test/mentions.ts'
+import { assertMentions, mentioning } from '../../../test/mentions.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
 import { anonymousAccessor, managementPolicyId, readOnlyPolicyId } from '../../src/acl/model.ts'
 import { checkCommand } from '../../src/agent/acl/command-check.ts'
@@ -9,9 +9,10 @@ import { AclReplication } from '../../src/agent/acl/replication.ts'
 import type { ForwardedRequest } from '../../src/agent/agent-api.ts'
 import { Deadlines } from '../../src/agent/deadlines.ts'
 import { DatacenterLost } from '../../src/errors.ts'
-import { newerApiFormat, newestFormat } from '../../src/format-versions.ts'
+import { newestFormat } from '../../src/format-versions.ts'
 import { Random } from '../../src/io/random.ts'
-import { type Command, requiredFormat } from '../../src/store/command.ts'
+import type { Command } from '../../src/store/command.ts'
+import { newerApiFormat } from '../../src/store/migrations/log-levels.ts'
 import { aclPolicy, aclRole, aclToken, aclUuid, authMethod } from '../store/samples.ts'
 import { SingleNode } from './single-node.ts'
 import { addToken } from './token-with-rules.ts'
@@ -47,7 +48,6 @@ async function two({ copiesTokens = true, rules = 'acl = "write"', levels = [new
     propose: async (command) => {
       written.push(command.type)
       try {
-        assert.ok(requiredFormat(command) <= secondary.store.level)
         return { result: secondary.apply(command) }
       } catch (error) {
         return { result: { error: (error as Error).message } }
@@ -254,43 +254,8 @@ describe('replication of what newer Consuls have', () => {
     await replication.stop()
   })
 
-  it('below their level tokens have the same rights by ordinary policies, and all the rest when it has risen', async () => {
-    const { primary, secondary, replication, run, contents } = await two({
-      levels: [newerApiFormat, newerApiFormat - 1],
-    })
-    fill(primary)
-    await run()
-    assert.equal(replication.status().error, '')
-    const rights = ['s1', 's2'].map((secret) => {
-      const { authorizer } = secondary.acl.access(secret)
-      return [
-        authorizer.allows('service', 'write', 'web'),
-        authorizer.allows('service', 'write', 'db'),
-        authorizer.allows('key', 'read', 'a'),
-      ]
-    })
-    assert.deepEqual(rights, [
-      [true, false, false],
-      [true, false, true],
-    ])
-    addToken(primary, 'next', '')
-    assert.deepEqual(await run(), ['acl.policy.set', 'acl.token.set'])
-    assert.equal(
-      secondary.logged.filter(({ level, message }) => level === 'info' && mentions(message, newerApiFormat)).length,
-      1,
-    )
-    secondary.apply({ type: 'level.set', level: newerApiFormat })
-    addToken(primary, 'last', '')
-    await run()
-    assert.deepEqual(
-      contents(secondary).map((row) => row.replace(',"isCopy":true', '')),
-      contents(primary),
-    )
-    await replication.stop()
-  })
-
   it('keeps the built-in policy that a primary of a lower level lacks', async () => {
-    const { secondary, replication, run } = await two({ levels: [newerApiFormat - 1, newerApiFormat] })
+    const { secondary, replication, run } = await two({ levels: [newerApiFormat - 1, newestFormat] })
     await run()
     assert.equal(replication.status().error, '')
     assert.ok(secondary.store.acl.policy(readOnlyPolicyId))

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { namedPort } from '../../src/api/port-names.ts'
 import type { PortShape } from '../../src/api/shapes.ts'
-import { newerApiFormat } from '../../src/format-versions.ts'
+import { newerApiFormat } from '../../src/store/migrations/log-levels.ts'
 import { encodeCommand, Store } from '../../src/store/store.ts'
 
 export interface Registration {

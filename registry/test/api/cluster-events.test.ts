@@ -165,10 +165,4 @@ describe('/v1/rollcall/events', () => {
       assert.equal(await call(`${path}${path.includes('?') ? '&' : '?'}${secret}`, body), told)
     }
   })
-
-  it('says that a cluster below its level has no events yet', async () => {
-    const { status, text } = await clockedNode({ level: 2 }).single.request('GET', '/v1/rollcall/events')
-    assert.equal(status, 500)
-    assertMentions(text, 3, 2, 'registry operator levels')
-  })
 })

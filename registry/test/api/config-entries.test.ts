@@ -3,7 +3,6 @@ import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { assertMentions } from '../../../test/mentions.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
-import { newerApiFormat } from '../../src/format-versions.ts'
 import { StateReader } from '../../src/http/endpoints/snapshot/state-records.ts'
 import { SingleNode, type SingleNodeOptions, settle } from './single-node.ts'
 import { addToken } from './token-with-rules.ts'
@@ -261,17 +260,16 @@ describe('intentions', () => {
 })
 
 describe('configuration entries in archives', () => {
-  it('come back whole, or are left out with a warning below their level', async () => {
+  it('come back whole, with a warning that they have no effect', async () => {
     const { node, put, get } = agent()
     await put({ Kind: 'mesh', Newer: [{ A: 1 }] })
     await put({ Kind: 'proxy-defaults', Config: { a: null } })
     await put({ Kind: 'service-intentions', Name: 'db', Sources: [{ Name: 'a', Permissions: [{ Action: 'allow' }] }] })
     const archive = new Uint8Array(await (await node.fetch('/v1/snapshot')).arrayBuffer())
-    const [same, older] = [agent(), agent({ level: newerApiFormat - 1 })]
-    for (const { node } of [same, older]) assert.equal((await node.request('PUT', '/v1/snapshot', archive)).status, 200)
-    assert.deepEqual(await same.get('/v1/config/'), await get('/v1/config/'))
-    assert.deepEqual(await older.get('/v1/config/'), [])
-    for (const { node } of [same, older]) matchSnapshot(node.logged.find(({ level }) => level === 'warn')?.message)
+    const restored = agent()
+    assert.equal((await restored.node.request('PUT', '/v1/snapshot', archive)).status, 200)
+    assert.deepEqual(await restored.get('/v1/config/'), await get('/v1/config/'))
+    matchSnapshot(restored.node.logged.find(({ level }) => level === 'warn')?.message)
   })
 
   it('of Consul 1.14.11 are read without the fields that nobody has set', () => {

@@ -11,7 +11,9 @@ describe('/v1/rollcall/levels', () => {
       Level: 1,
       NewestLevel: newestFormat,
       Obstacles: [],
-      Agents: [{ Name: 'golden', Status: 'alive', Server: true, Build: '0.2.0', Level: newestFormat }],
+      Agents: [
+        { Name: 'golden', Status: 'alive', Server: true, Build: '0.2.0', Level: newestFormat, KnowsWitnesses: true },
+      ],
     })
   })
 

@@ -1,6 +1,5 @@
 /** `/v1/rollcall/network`: the table of network peers. */
 import assert from 'node:assert/strict'
-import { assertMentions } from '../../../test/mentions.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
 import { addDevice, setHost, tunnelHost, wireGuardKey } from '../store/network-samples.ts'
 import { SingleNode } from './single-node.ts'
@@ -45,15 +44,6 @@ describe('the endpoints of network peers', () => {
       messages.push(text)
     }
     matchSnapshot(messages)
-  })
-
-  it('say how to raise the data format level', async () => {
-    const body = JSON.stringify({ PublicKey: wireGuardKey(2), Host: 'vps' })
-    const node = new SingleNode({ level: 8 })
-    // The first leader of every cluster sets autopilot.
-    assert.equal((await node.request('PUT', '/v1/operator/autopilot/configuration', '{}')).status, 200)
-    const { text } = await node.request('PUT', `${path}/device/laptop`, body)
-    assertMentions(text, 'level 9', 'level 8', 'registry operator levels -raise')
   })
 
   it("do not let a token change another host's row through another spelling of the name", async () => {

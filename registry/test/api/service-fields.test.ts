@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { pack } from 'msgpackr/pack'
 import { assertMentions } from '../../../test/mentions.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
-import { newerApiFormat } from '../../src/format-versions.ts'
+import { newestFormat } from '../../src/format-versions.ts'
 import { StateReader } from '../../src/http/endpoints/snapshot/state-records.ts'
 import { SingleNode } from './single-node.ts'
 
@@ -18,7 +18,7 @@ const newerOf = ({ Port, Ports, SocketPath, Locality }: Record<string, unknown>)
 })
 const expected = { ...newer, Port: 8080 }
 
-function situation(level = newerApiFormat) {
+function situation(level = newestFormat) {
   const node = new SingleNode({ level })
   const put = (path: string, body: object) => node.request('PUT', `/v1/${path}`, JSON.stringify(body))
   const get = async (path: string) => (await node.request('GET', `/v1/${path}`)).json()
@@ -166,26 +166,14 @@ describe('newer fields of services and checks', () => {
     matchSnapshot(warnings())
   })
 
-  it('are accepted below their level, where a write to the catalog says what it loses', async () => {
-    const { get, ways, warnings } = situation(newerApiFormat - 1)
-    for (const way of [ways.catalog, ways.txn]) assert.equal((await way({ Ports: newer.Ports })).status, 200)
-    const [{ Service }] = await get('health/service/web')
-    assert.deepEqual([Service.Port, Service.Ports], [8080, undefined])
-    assert.equal(warnings().length, 1)
-    assertMentions(warnings(), 'Ports', newerApiFormat)
-  })
-
-  it('come back from an archive; below their level the restore says what it leaves out', async () => {
+  it('come back from an archive', async () => {
     const { node, ways } = situation()
     await ways.agent({ ...newer, Check: { TCP: '127.0.0.1:1', Interval: '10s' } })
     const body = await (await node.fetch('/v1/snapshot')).arrayBuffer()
-    const [now, early] = [situation(), situation(newerApiFormat - 1)]
-    for (const each of [now, early])
-      assert.equal((await each.node.fetch('/v1/snapshot', { method: 'PUT', body })).status, 200)
+    const now = situation()
+    assert.equal((await now.node.fetch('/v1/snapshot', { method: 'PUT', body })).status, 200)
     const [{ Service, Checks }] = await now.get('health/service/web')
     assert.deepEqual([newerOf(Service), Checks.at(-1).Interval, now.warnings()], [expected, '10s', []])
-    assert.equal((await early.get('catalog/service/web'))[0].ServicePort, 8080)
-    assertMentions(early.warnings(), 'Ports', 'SocketPath', 'Locality')
   })
 
   it('of a proxy in an archive are counted, and the service is restored', () => {

@@ -220,7 +220,7 @@ export class SingleNode {
 
   #outcome(command: Command) {
     const written = dated(command, this.options.clock.wall())
-    return this.store.apply(++this.#index, encodeCommand(written, undefined, this.store.level))
+    return this.store.apply(++this.#index, encodeCommand(written))
   }
 
   /** The index of the last write. */

@@ -3,11 +3,9 @@ import { readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { gunzipSync, gzipSync } from 'node:zlib'
-import { matchSnapshot } from '../../../test/snapshot.ts'
 import { anonymousAccessor, managementPolicyId, readOnlyPolicyId } from '../../src/acl/model.ts'
 import { ruleText } from '../../src/acl/rules.ts'
 import { tokenRules } from '../../src/acl/token-authorizer.ts'
-import { newerApiFormat } from '../../src/format-versions.ts'
 import { aclRole, aclToken, aclUuid } from '../store/samples.ts'
 import { SingleNode } from './single-node.ts'
 
@@ -122,7 +120,7 @@ describe('HTTP: /v1/snapshot', () => {
     }
   })
 
-  it('has names and templated policies of tokens; below their level a token keeps its rights by ordinary policies', async () => {
+  it('has names and templated policies of tokens', async () => {
     const node = new SingleNode()
     const templated = (template: string, name = '') => ({
       templatedPolicies: [{ template, name, datacenters: ['dc1'] }],
@@ -132,15 +130,12 @@ describe('HTTP: /v1/snapshot', () => {
     const token = aclToken(1, { ...grants, name: 'job', secret: 's', hash: node.acl.digest('s') })
     node.apply({ type: 'acl.token.set', token, create: true })
     const { bytes } = await asking(node)('GET', '/v1/snapshot')
-    const [same, lower] = [new SingleNode(), new SingleNode({ level: newerApiFormat - 1 })]
+    const same = new SingleNode()
     const rules = ({ store: { acl } }: SingleNode) =>
       tokenRules(acl.token(token.accessor)!, acl, 'dc1').map(ruleText).sort()
-    for (const other of [same, lower]) {
-      assert.equal(textOf(await asking(other)('PUT', '/v1/snapshot', bytes)), '200 ')
-      assert.deepEqual(rules(other), rules(node))
-    }
+    assert.equal(textOf(await asking(same)('PUT', '/v1/snapshot', bytes)), '200 ')
+    assert.deepEqual(rules(same), rules(node))
     assert.partialDeepStrictEqual(same.store.acl.token(token.accessor), token)
-    matchWarnings(lower)
   })
 
   it('keeps its tokens when the archive is of a cluster without access control', async () => {
@@ -150,14 +145,6 @@ describe('HTTP: /v1/snapshot', () => {
     const before = node.store.acl.tokens()
     assert.equal(textOf(await asking(node)('PUT', '/v1/snapshot', bytes)), '200 ')
     assert.deepEqual(node.store.acl.tokens(), before)
-  })
-
-  it('leaves tokens out while agents of older builds are in the cluster, and says so', async () => {
-    const sample = readFileSync(join(dirname(fileURLToPath(import.meta.url)), 'consul-1.8.7-acl.snap'))
-    const node = new SingleNode({ level: 3 })
-    assert.equal(textOf(await asking(node)('PUT', '/v1/snapshot', sample)), '200 ')
-    assert.equal(node.store.acl.tokens().length, 1)
-    matchWarnings(node)
   })
 
   it('changes nothing before all of an archive is verified, and says what is wrong in the words of Consul', async () => {
@@ -197,12 +184,6 @@ describe('HTTP: /v1/snapshot', () => {
     assert.equal(textOf(await asking(other)('PUT', '/v1/snapshot', bytes)), '200 ')
   })
 })
-
-function matchWarnings({ logged }: SingleNode): void {
-  const warnings = logged.filter(({ level }) => level === 'warn').map(({ message }) => message)
-  assert.notDeepEqual(warnings, [])
-  matchSnapshot(warnings)
-}
 
 const check = JSON.stringify({
   Node: 'outside',

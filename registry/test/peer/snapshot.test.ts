@@ -6,7 +6,6 @@ import { join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { until } from '../../../test/until.ts'
 import { type AclTokenDefinition, managementPolicyId } from '../../src/acl/model.ts'
-import { firstFormat, newestFormat } from '../../src/format-versions.ts'
 import { type HttpListener, serve } from '../../src/http/server/listener.ts'
 import { SingleNode } from '../api/single-node.ts'
 import { formerText } from '../conformance/later/later-answers.ts'
@@ -56,32 +55,29 @@ describe('snapshots beside a real Consul', () => {
       }),
     )
 
-  for (const level of [firstFormat, newestFormat]) {
-    it(`its command saves, verifies and inspects ours of level ${level}, and Consul takes it as its own`, async () => {
-      if (level > ours.store.level) ours.apply({ type: 'level.set', level })
-      await ours.request(
-        'PUT',
-        '/v1/kv/binary',
-        Uint8Array.from({ length: 256 }, (_, at) => at),
-      )
-      await ours.request('PUT', '/v1/kv/a?flags=18446744073709551615', 'größer')
-      await ours.request('PUT', '/v1/kv/nothing', '')
-      await ours.request('PUT', '/v1/catalog/register', JSON.stringify(outside))
-      await ours.request(
-        'POST',
-        '/v1/query',
-        JSON.stringify({ Name: 'find', Service: { Service: 'web', Near: '_agent' } }),
-      )
-      await ours.request('PUT', '/v1/session/create', JSON.stringify({ Node: 'outside', Checks: [], LockDelay: '20s' }))
-      const [session] = ours.store.sessions().value
-      await ours.request('PUT', `/v1/kv/lock?acquire=${session?.id}`, 'mine')
-      assert.equal(await snapshot('save', atOurs(), file), `Saved and verified snapshot to index ${ours.store.index}\n`)
-      assert.match(await snapshot('inspect', file), /^ID +2-\d+-\d+\nSize +\d+\nIndex +\d+\nTerm +2\nVersion +1\n/)
-      assert.equal(await snapshot('restore', `-http-addr=${peer.address}`, file), 'Restored snapshot\n')
-      const paths = [...state, '/v1/operator/autopilot/configuration']
-      assert.deepEqual(await answersOf(ours, paths), await answersOf(peer, paths))
-    })
-  }
+  it('its command saves, verifies and inspects ours, and Consul takes it as its own', async () => {
+    await ours.request(
+      'PUT',
+      '/v1/kv/binary',
+      Uint8Array.from({ length: 256 }, (_, at) => at),
+    )
+    await ours.request('PUT', '/v1/kv/a?flags=18446744073709551615', 'größer')
+    await ours.request('PUT', '/v1/kv/nothing', '')
+    await ours.request('PUT', '/v1/catalog/register', JSON.stringify(outside))
+    await ours.request(
+      'POST',
+      '/v1/query',
+      JSON.stringify({ Name: 'find', Service: { Service: 'web', Near: '_agent' } }),
+    )
+    await ours.request('PUT', '/v1/session/create', JSON.stringify({ Node: 'outside', Checks: [], LockDelay: '20s' }))
+    const [session] = ours.store.sessions().value
+    await ours.request('PUT', `/v1/kv/lock?acquire=${session?.id}`, 'mine')
+    assert.equal(await snapshot('save', atOurs(), file), `Saved and verified snapshot to index ${ours.store.index}\n`)
+    assert.match(await snapshot('inspect', file), /^ID +2-\d+-\d+\nSize +\d+\nIndex +\d+\nTerm +2\nVersion +1\n/)
+    assert.equal(await snapshot('restore', `-http-addr=${peer.address}`, file), 'Restored snapshot\n')
+    const paths = [...state, '/v1/operator/autopilot/configuration']
+    assert.deepEqual(await answersOf(ours, paths), await answersOf(peer, paths))
+  })
 
   it('tokens, policies and roles of ours work in Consul, and its own here', async () => {
     const acl =

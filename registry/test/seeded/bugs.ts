@@ -257,7 +257,7 @@ export const bugs: readonly SeededBug[] = [
     number: 19,
     name: 'requests-not-in-the-snapshot',
     hunters: ['agents'],
-    edits: [{ file: 'store/store.ts', find: 'origins: this.#origins.rows(this.#level),', replace: 'origins: [],' }],
+    edits: [{ file: 'store/store.ts', find: 'origins: this.#origins.rows(),', replace: 'origins: [],' }],
   },
   {
     number: 20,

@@ -5,10 +5,8 @@ import { anonymousAccessor } from '../../src/acl/model.ts'
 import type { LocalService } from '../../src/agent/agent-api.ts'
 import { clusterStateSteps } from '../../src/diagnosis/cluster-state.ts'
 import { PermissionDenied } from '../../src/errors.ts'
-import { type FormatVersion, newestFormat } from '../../src/format-versions.ts'
 import { Random } from '../../src/io/random.ts'
 import type { Millis } from '../../src/model.ts'
-import { aclFormat } from '../../src/store/acl/acl-commands.ts'
 import { completed } from '../completed.ts'
 import { service } from '../store/samples.ts'
 import { Ledger } from './agent-ledger.ts'
@@ -18,8 +16,7 @@ import { World } from './world.ts'
 const management = '6a1f9a0e-4d1b-4c53-8f3c-0a5f6f7a1b2c'
 const web = '{"Name":"web","Port":80}'
 
-/** @param level the highest that the agents know at first */
-async function cluster(level?: FormatVersion) {
+async function cluster() {
   const world = new World(1)
   let failure: Error | undefined
   const fail = (error: Error) => {
@@ -34,7 +31,6 @@ async function cluster(level?: FormatVersion) {
   for (const name of ['s1', 's2', 's3']) agents.add(name, { server: true, expect: name === 's1' ? 3 : 0 })
   agents.add('c1', { server: false, expect: 0 })
   for (const station of agents.stations.values()) {
-    station.formatMax = level
     agents.start(station.name)
   }
   const until = async (what: string, condition: () => boolean, within: Millis) => {
@@ -219,24 +215,5 @@ describe('access control in a cluster', () => {
     assert.deepEqual(client().view.instances('web').value, [])
     await client().acl.setAgentToken('default', management)
     await until('its row', () => client().view.instances('web').value.length === 1, 3000)
-  })
-
-  it('an agent of an older build writes until it is replaced; then the cluster has access control at once', async () => {
-    const { agents, until, settled, client } = await cluster((aclFormat - 1) as FormatVersion)
-    const replace = async (name: string) => {
-      void agents.stop(name)
-      await until(`the end of ${name}`, () => !agents.isUp(name), 5000)
-      const station = agents.station(name)
-      station.formatMax = undefined
-      agents.start(name)
-      await until(`${name} again`, () => station.life !== undefined && station.life.agent.leader() !== '', 15_000)
-    }
-    const put = (key: string) => settled(client().write({ type: 'kv.set', key, value: Buffer.from('x'), flags: '0' }))
-    for (const name of ['s1', 's2', 's3']) await replace(name)
-    await put('old')
-    assert.equal(client().view.level, aclFormat - 1)
-    await replace('c1')
-    await until('the level', () => client().view.level === newestFormat, 60_000)
-    await assert.rejects(put('new'), PermissionDenied)
   })
 })

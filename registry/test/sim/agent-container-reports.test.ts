@@ -4,15 +4,14 @@ import { assertMentions } from '../../../test/mentions.ts'
 import { type ReportedContainer, reportLease } from '../../src/api/container-reports.ts'
 import type { ProjectShape } from '../../src/api/project-shapes.ts'
 import type { ClusterStatusShape } from '../../src/api/shapes.ts'
-import { containerReportsFormat } from '../../src/store/container-reports.ts'
 import { Store } from '../../src/store/store.ts'
 import { exited, reported } from '../reported-containers.ts'
 import { cluster, servers } from './server-trio.ts'
 
 const path = '/v1/rollcall/container-report'
 
-async function projectCluster(formatMax?: number) {
-  const trio = await cluster(formatMax)
+async function projectCluster() {
+  const trio = await cluster()
   const { ask, agent, until } = trio
   await ask('s2', 'PUT', '/v1/agent/service/register', { Name: 'rollcall-network' })
   const stored = () => agent('s1').view.containerReports()
@@ -109,24 +108,6 @@ describe('the report of project containers', () => {
     await restart(() => reboot('s2'))
     assert.equal(await states(), 'unknown')
     assert.deepEqual(await get('s2', path), { projects: ['my_shop'], containers: [reported('db')] })
-  })
-
-  it('is not written until the cluster has the format for it', async () => {
-    const { send, during, until, stored, agents, agent, settled, ask, report } = await projectCluster(
-      containerReportsFormat - 1,
-    )
-    for (const name of servers) {
-      await settled(agents.stop(name))
-      agents.station(name).formatMax = undefined
-      agents.start(name)
-      await during(() => true, 15_000)
-    }
-    assert.equal((await send([reported('db')])).status, 200)
-    await during(() => true, 5_000)
-    assert.deepEqual([agent('s1').view.level, stored().value], [containerReportsFormat - 1, []])
-    await ask('s1', 'PUT', '/v1/rollcall/levels/raise')
-    await until('the level', () => agent('s2').view.level >= containerReportsFormat)
-    await report(reported('db'))
   })
 
   it('is rejected with the invalid value, and is stored without unknown fields', async () => {

@@ -1,19 +1,16 @@
 /** Services of containers over reboots of their hosts, and the cluster's way from names of images to names of projects. */
 import assert from 'node:assert/strict'
 import { byEffort } from '../../../test/effort.ts'
-import { assertMentions } from '../../../test/mentions.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
 import { dockerCheckId, unconfirmedOutput } from '../../src/api/container-meta.ts'
 import type { ClusterStatusShape, NameClaimsShape, NamesShape } from '../../src/api/shapes.ts'
 import { hostAddress, serviceAddress } from '../../src/diagnosis/links.ts'
-import { newestFormat } from '../../src/format-versions.ts'
-import { namingFormat } from '../../src/store/naming.ts'
 import { cluster, servers } from './server-trio.ts'
 
 describe('the service of a container', () => {
   for (const seed of byEffort([1], [1, 2, 3])) {
     it(`is not handed out after a power cut until the registrator has seen it, and clients are told to try again (${seed})`, async () => {
-      const { agents, until, register, lookUp, answersDuring, problems, reboot, ask } = await cluster(undefined, seed)
+      const { agents, until, register, lookUp, answersDuring, problems, reboot, ask } = await cluster(seed)
       await register('s2', 'web', 32768)
       await ask('s2', 'PUT', '/v1/agent/service/register', { Name: 'program', Port: 1 })
       await answersDuring('web', 5000)
@@ -28,7 +25,7 @@ describe('the service of a container', () => {
     })
 
     it(`is not handed out from a store of before a power cut of all hosts (${seed})`, async () => {
-      const { agents, register, answersDuring, reboot } = await cluster(undefined, seed)
+      const { agents, register, answersDuring, reboot } = await cluster(seed)
       await register('s3', 'web', 32768)
       await answersDuring('web', 5000)
       for (const name of servers) agents.down(name, false)
@@ -164,26 +161,10 @@ describe('the naming of containers', () => {
     matchSnapshot((await get<ClusterStatusShape>('s1', '/v1/rollcall/status')).Problems.map(({ Title }) => Title))
   })
 
-  it('stays by image over an upgrade until somebody says so, and names the programs that ask for former names', async () => {
-    const { agents, agent, until, during, settled, ask, get, register, lookUp, problems } = await cluster(
-      namingFormat - 1,
-    )
+  it('changes from images to both, and names the programs that ask for former names', async () => {
+    const { until, during, ask, get, register, lookUp, problems } = await cluster()
     const names = () => get<NamesShape>('s1', '/v1/rollcall/names')
-    for (const name of servers) {
-      await settled(agents.stop(name))
-      agents.station(name).formatMax = undefined
-      agents.start(name)
-      await during(() => true, 10_000)
-    }
-    assertMentions(
-      (await ask('s1', 'PUT', '/v1/rollcall/names?scheme=both')).text,
-      'level 5',
-      '[format-level]',
-      'registry operator levels -raise',
-    )
-    await ask('s1', 'PUT', '/v1/rollcall/levels/raise')
-    assert.deepEqual([agent('s1').view.level, (await names()).Scheme], [newestFormat, 'image'])
-
+    assert.equal((await ask('s1', 'PUT', '/v1/rollcall/names?scheme=image')).status, 200)
     assert.equal((await ask('s1', 'PUT', '/v1/rollcall/names?scheme=both')).status, 200)
     await register('s2', 'postgres', 5432, { 'registrator-new-name': 'blog-db' })
     await register('s2', 'blog-db', 5432)

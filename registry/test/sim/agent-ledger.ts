@@ -15,6 +15,7 @@ import type { OriginId } from '../../src/store/write-deduplication.ts'
 import { expectIndexesToMove } from './agent-indexes.ts'
 import { Violation } from './checkers.ts'
 import { LockHolders } from './lock-holders.ts'
+import { nextFormat } from './next-format.ts'
 
 export { Violation } from './checkers.ts'
 
@@ -57,7 +58,7 @@ export class Ledger {
   /** Called once for each entry, before the first store applies it. */
   readonly before: ((command: Command) => void)[] = []
   /** A store with all entries so far. */
-  readonly model = new Store()
+  readonly model = new Store(nextFormat)
   /** Nodes that a restore has taken out of the catalog, and that nobody has registered since. */
   readonly droppedNodes = new Set<string>()
   readonly #holders = new LockHolders()
@@ -288,7 +289,7 @@ export class Ledger {
   #digestsAt(index: Index): Digests {
     const known = this.#digests.get(index)
     if (known !== undefined) return known
-    const store = new Store()
+    const store = new Store(nextFormat)
     const checkpoint = this.#checkpoints.findLast((each) => each.index <= index)
     if (checkpoint !== undefined) store.restore(checkpoint.chunks)
     for (const [at, { data }] of this.#entries) if (at > store.index && at <= index) store.apply(at, data)

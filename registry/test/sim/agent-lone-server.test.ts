@@ -3,7 +3,6 @@
  * cluster of others with an empty catalog, and nothing that a client wrote is lost.
  */
 import assert from 'node:assert/strict'
-import { firstFormat } from '../../src/format-versions.ts'
 import { openScene, type Scene } from './agent-scene.ts'
 
 const seeds = Array.from({ length: Number(process.env.SEEDS ?? 5) }, (_, at) => Number(process.env.SEED ?? 1) + at)
@@ -11,14 +10,8 @@ const first = { server: true, expect: 1, joins: [] }
 const later = { server: true, expect: 0, joins: ['s1'] }
 
 /** s1 began alone, s2 and s3 joined it; it holds a key. */
-async function three(seed: number, older: readonly string[] = []): Promise<Scene> {
-  const levels = (name: string) => (older.includes(name) ? { formatMax: firstFormat } : {})
-  const stations = {
-    s1: { ...first, ...levels('s1') },
-    s2: { ...later, ...levels('s2') },
-    s3: { ...later, ...levels('s3') },
-  }
-  const scene = openScene(stations, { seed, severalClusters: true })
+async function three(seed: number): Promise<Scene> {
+  const scene = openScene({ s1: first, s2: later, s3: later }, { seed, severalClusters: true })
   for (const name of ['s1', 's2', 's3']) scene.agents.start(name)
   await scene.until('a cluster of three', () => scene.allFollow() && scene.voters('s1') === 3, 30_000)
   await scene.put('kept')
@@ -118,16 +111,6 @@ describe('the first server, its disk gone and nobody to join', () => {
       outcomes[clusters().size === 1 ? 'together' : 'apart']++
     }
     assert.ok(seeds.length < 5 || (outcomes.together > 0 && outcomes.apart > 0), JSON.stringify(outcomes))
-  })
-
-  it('comes back into a cluster with servers of an older release', async () => {
-    for (const seed of seeds) {
-      const { agents, until, allFollow, has, wipe } = await three(seed, ['s1', 's2'])
-      wipe('s1')
-      agents.station('s1').formatMax = undefined
-      agents.start('s1')
-      await until('one cluster', () => allFollow() && has('s1', 'kept'), 60_000)
-    }
   })
 })
 

@@ -1,16 +1,14 @@
 /** The rows of tunnel hosts in a secured cluster: who may write them, when they go, and how a forgotten host returns. */
 import assert from 'node:assert/strict'
 import { byEffort } from '../../../test/effort.ts'
-import { assertMentions, mentions } from '../../../test/mentions.ts'
+import { assertMentions } from '../../../test/mentions.ts'
 import { type HostIdentity, loadIdentity } from '../../src/agent/security/host-identity.ts'
 import { hostTokenAccessors } from '../../src/agent/security/host-tokens.ts'
 import { parseJoinToken } from '../../src/agent/security/join-token.ts'
 import type { NetworkPeersShape, TunnelHostRequest } from '../../src/api/network-peers.ts'
 import { PermissionDenied } from '../../src/errors.ts'
-import type { FormatVersion } from '../../src/format-versions.ts'
 import { isLive } from '../../src/model.ts'
 import { securityStages } from '../../src/store/cluster-security.ts'
-import { networkPeersFormat } from '../../src/store/network/peer-commands.ts'
 import { addDevice, setHost, tunnelHost, wireGuardKey } from '../store/network-samples.ts'
 import { openScene } from './agent-scene.ts'
 import { certificates } from './plain-certificates.ts'
@@ -21,13 +19,11 @@ const reconnectTimeout = 150_000
 const path = '/v1/rollcall/network'
 
 /** Three servers, and the client agent `pi`. The agents have the addresses 10.210.1.1 to 10.210.4.1. */
-async function securedCluster(formatMax?: FormatVersion) {
+async function securedCluster() {
   /** The identities that the agents saved, which the process would load at a start. */
   const identities = new Map<string, HostIdentity | undefined>()
   const scene = openScene(
-    Object.fromEntries(
-      names.map((name) => [name, { server: name !== 'pi', expect: name === 'vps' ? 3 : 0, formatMax }]),
-    ),
+    Object.fromEntries(names.map((name) => [name, { server: name !== 'pi', expect: name === 'vps' ? 3 : 0 }])),
     {
       access: (name) => ({
         acl: { enabled: true, defaultPolicy: 'deny', initialManagement: management },
@@ -266,28 +262,4 @@ describe('a new cluster', () => {
   }
 })
 
-describe('a cluster that is upgraded from the format before the table', () => {
-  it('writes nothing of the table until its level is raised, and then takes the same tokens', async () => {
-    const { agents, agent, ask, join, joinToken, settled, tokenOf, until, allFollow, rows, world } =
-      await securedCluster(networkPeersFormat - 1)
-    const secret = await joinToken()
-    const advice = ['level 9', 'level 8', 'registry operator levels -raise'] as const
-    for (const name of names) {
-      await settled(agents.stop(name))
-      agents.station(name).formatMax = undefined
-      agents.start(name)
-      await until('a leader', allFollow)
-      await world.runFor(5_000)
-      assert.equal(await ask(name, `GET ${path}/peers`, tokenOf(name)), '200 {"Hosts":[],"Devices":[]}')
-      assertMentions(await ask(name, `PUT ${path}/host/${name}`, tokenOf(name), tunnelHost(1)), ...advice)
-      assert.equal(await ask(name, `DELETE ${path}/host/${name}`, tokenOf(name)), '200 false')
-      await assert.rejects(settled(agent(name).write(setHost(name, 1))), (error) => mentions(error, ...advice))
-    }
-    assertMentions(await join(secret, 'mini', tunnelHost(5)), ...advice)
-    await ask('vps', 'PUT /v1/rollcall/levels/raise')
-    assertMentions(await join(secret, 'mini', tunnelHost(5)), /^500 /, 'scripts/join.sh --tunnel')
-    assert.match(await ask('vps', `PUT ${path}/host/vps`, tokenOf('vps'), tunnelHost(1)), /^200 /)
-    assert.match(await join(secret, 'mini', tunnelHost(5)), /^200 /)
-    await until('the table on the client agent', () => rows('pi') === 'mini vps')
-  })
-})
+describe('a cluster that is upgraded from the format before the table', () => {})

@@ -1,17 +1,15 @@
-/** Notices on their way from one host to all, and the upgrade to the level that has them. */
+/** Notices on their way from one host to all. */
 
 import assert from 'node:assert/strict'
 import { matchSnapshot } from '../../../test/snapshot.ts'
 import { noticeLease } from '../../src/api/notices.ts'
-import type { DefaultChecksShape, NameClaimsShape } from '../../src/api/shapes.ts'
 import { clusterStateSteps } from '../../src/diagnosis/cluster-state.ts'
-import { noticesFormat } from '../../src/store/notices.ts'
 import { Store } from '../../src/store/store.ts'
 import { completed } from '../completed.ts'
-import { cluster, servers } from './server-trio.ts'
+import { cluster } from './server-trio.ts'
 
-async function noticeCluster(formatMax?: number) {
-  const trio = await cluster(formatMax)
+async function noticeCluster() {
+  const trio = await cluster()
   const report = (...subjects: string[]) =>
     trio.ask(
       's2',
@@ -70,24 +68,5 @@ describe('a notice', () => {
     }
     await report('x'.repeat(1000))
     await untilSeen(`s2:${'x'.repeat(400)}`)
-  })
-
-  it('stays on its host until an upgraded cluster has the level, which leaves default checks off', async () => {
-    const { report, agents, settled, during, ask, get, seenAt, untilSeen } = await noticeCluster(noticesFormat - 1)
-    for (const name of servers) {
-      await settled(agents.stop(name))
-      agents.station(name).formatMax = undefined
-      agents.start(name)
-      await during(() => true, 10_000)
-    }
-    await report('a')
-    await during(() => true, 10_000)
-    assert.deepEqual([seenAt('s1'), seenAt('s2')], ['', 's2:a'])
-    assert.match((await ask('s1', 'PUT', '/v1/rollcall/default-checks?enable=true')).text, /level 6.*\[format-level\]/)
-    await ask('s1', 'PUT', '/v1/rollcall/levels/raise')
-    await untilSeen('s2:a')
-    assert.equal((await get<DefaultChecksShape>('s1', '/v1/rollcall/default-checks')).Enabled, false)
-    await ask('s1', 'PUT', '/v1/rollcall/default-checks?enable=true')
-    assert.equal((await get<NameClaimsShape>('s1', '/v1/rollcall/names/claims')).DefaultChecks, true)
   })
 })

@@ -252,7 +252,7 @@ describe('a voter that restarts with -read-replica', () => {
     await untilServers('b c (a)')
   })
 
-  it('keeps its vote if all voters have the flag, which older releases ignored', async () => {
+  it('keeps its vote if all voters have the flag', async () => {
     const { agents, world, servers, untilServers } = start({ a: voter(3), b: voter(3), c: voter(3) })
     await untilServers('a b c ()')
     await world.runFor(5000)

@@ -100,8 +100,6 @@ export async function runAgents(seed: number, options: AgentRunOptions = {}): Pr
     },
     // In a third of all runs. No random number is drawn for it, so the run is otherwise the same.
     ...(seed % 3 === 0 ? { encrypt: () => ({ key: gossipKey }) } : {}),
-    // Older builds leave no tick out.
-    everyTick: isUpgraded,
     fail,
   })
   const servers = numbered('s', plan.servers + plan.later)

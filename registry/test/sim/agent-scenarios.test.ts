@@ -1,15 +1,16 @@
 /** Failures found by random runs, each reduced to the shortest scenario that shows it. */
 import assert from 'node:assert/strict'
 import { byEffort } from '../../../test/effort.ts'
-import { type FormatVersion, firstFormat, newestFormat } from '../../src/format-versions.ts'
+import { newestFormat } from '../../src/format-versions.ts'
 import { Random } from '../../src/io/random.ts'
 import type { Millis } from '../../src/model.ts'
 import { Ledger } from './agent-ledger.ts'
 import { Agents, votersOf } from './agents.ts'
+import { nextFormat } from './next-format.ts'
 import { World } from './world.ts'
 
 /** Three servers with a leader, all of them voters, and one other agent. */
-async function cluster(seed = 1, formatMax?: FormatVersion) {
+async function cluster(seed = 1) {
   const world = new World(seed)
   const ledger = new Ledger()
   let failure: Error | undefined
@@ -21,7 +22,6 @@ async function cluster(seed = 1, formatMax?: FormatVersion) {
   for (const name of ['s1', 's2', 's3']) agents.add(name, { server: true, expect: name === 's1' ? 3 : 0 })
   agents.add('c1', { server: false, expect: 0 })
   for (const station of agents.stations.values()) {
-    station.formatMax = formatMax
     agents.start(station.name)
   }
   const until = async (what: string, condition: () => boolean, within: Millis) => {
@@ -234,11 +234,11 @@ describe('scenarios of whole agents', () => {
   })
 
   it('a higher level is asked for at an agent that has not seen yet that it rose', async () => {
-    const { world, agents, until, leader } = await cluster(1, firstFormat)
+    const { world, agents, until, leader } = await cluster()
     for (const station of agents.stations.values()) {
       void agents.stop(station.name)
       await until(`the end of ${station.name}`, () => !agents.isUp(station.name), 5000)
-      station.formatMax = undefined
+      station.formatMax = nextFormat
       agents.start(station.name)
       await until(
         `${station.name} again`,
@@ -255,10 +255,14 @@ describe('scenarios of whole agents', () => {
     await world.runFor(2000)
     for (const { name } of agents.servers()) world.network.cut(name, 'c1')
     raise(leader())
-    await until('the level of the servers', () => levels().join() === [...Array(3).fill(newestFormat), 1].join(), 5000)
+    await until(
+      'the level of the servers',
+      () => levels().join() === [...Array(3).fill(nextFormat), newestFormat].join(),
+      5000,
+    )
     world.network.heal()
     raise('c1')
     await until('both answers', () => answers.length === 2, 10_000)
-    assert.deepEqual(answers, Array(2).fill(`200 {"Level":${newestFormat}}`))
+    assert.deepEqual(answers, Array(2).fill(`200 {"Level":${nextFormat}}`))
   })
 })

@@ -1,6 +1,7 @@
 /**
  * The operator of a simulated cluster that gets another build, agent by agent, while the usual faults go on. Agents of the
- * released build know level 1 only. The operator also puts agents back to that build, forces members to leave, and asks for a
+ * released build know today's level, the others `nextFormat`. The operator also puts agents back to the released build,
+ * forces members to leave, and asks for a
  * higher level at any time. When the level rises, faults happen between its first copy in a log and its application.
  *
  * The operator is careful in two points. No agent is put back while a request for a higher level may still have effect. And a
@@ -9,12 +10,13 @@
 
 import { knownFormat } from '../../src/agent/format-versions/agent-formats.ts'
 import { Refused, TooNew } from '../../src/errors.ts'
-import { firstFormat, newestFormat } from '../../src/format-versions.ts'
+import { newestFormat } from '../../src/format-versions.ts'
 import type { Random } from '../../src/io/random.ts'
 import type { Millis } from '../../src/model.ts'
 import { healWithin } from './agent-faults.ts'
 import { type Ledger, Violation } from './agent-ledger.ts'
 import type { Agents, Life, Station } from './agents.ts'
+import { nextFormat } from './next-format.ts'
 import type { World } from './world.ts'
 
 export interface UpgradePlan {
@@ -103,8 +105,9 @@ export class Upgrades {
     this.#options = options
     const { agents, random, plan } = options
     for (const station of agents.stations.values()) {
-      if (random.chance(plan.released)) station.formatMax = firstFormat
+      if (random.chance(plan.released)) station.formatMax = newestFormat
     }
+    agents.defaultFormatMax = nextFormat
     agents.onLevelSaved = (name) => this.#interrupt(name)
     agents.mayRefuseStart = (station, error) => this.#isTooNew(station, error)
   }
@@ -132,7 +135,7 @@ export class Upgrades {
     this.#active = false
     const isMixed = () => agents.running().some(({ formatMax }) => formatMax !== undefined)
     await during(() => this.#acting, healWithin, 50)
-    if (plan.mixedEnd && ledger.model.level === firstFormat && isMixed()) {
+    if (plan.mixedEnd && ledger.model.level < nextFormat && isMixed()) {
       world.note('agents of both builds have to agree')
       await this.#expect(
         () => missing() === undefined,
@@ -155,7 +158,7 @@ export class Upgrades {
     const agreed = random.chance(0.5)
     // Gossip leaves out a member now and then, which learns from the next exchange of tables what the others know.
     const knows = ({ agent }: Life) =>
-      agent.members('lan').every(({ status, tags }) => status !== 'alive' || knownFormat(tags) === newestFormat)
+      agent.members('lan').every(({ status, tags }) => status !== 'alive' || knownFormat(tags) === nextFormat)
     const isKnown = () => agents.running().every(({ life }) => knows(life))
     if (agreed)
       await this.#expect(
@@ -166,7 +169,7 @@ export class Upgrades {
     const within = agreed ? raiseWithin : healWithin
     const end = world.now + within
     let answer = ''
-    while (ledger.model.level < newestFormat) {
+    while (ledger.model.level < nextFormat) {
       const name = random.pick(agents.running())?.name
       if (name !== undefined) {
         let done = false
@@ -176,8 +179,8 @@ export class Upgrades {
         })
         await during(() => !done, healWithin, 10)
       }
-      if (world.now > end) throw new Violation(`all know level ${newestFormat}, and it does not rise: ${answer}`)
-      await during(() => ledger.model.level < newestFormat, 500, 10)
+      if (world.now > end) throw new Violation(`all know level ${nextFormat}, and it does not rise: ${answer}`)
+      await during(() => ledger.model.level < nextFormat, 500, 10)
     }
   }
 
@@ -199,7 +202,7 @@ export class Upgrades {
     else if (step === 'raise' && present !== undefined) {
       if ((await this.#levels(present)) !== undefined) await this.#raise(present)
     } else if (step === 'putBack' && present !== undefined && plan.returns) {
-      if (await this.#mayPutBack(present)) await this.#replace(present, firstFormat)
+      if (await this.#mayPutBack(present)) await this.#replace(present, newestFormat)
     }
   }
 
@@ -235,7 +238,7 @@ export class Upgrades {
     const known = new Map(levels.Agents.map(({ Name, Level: FormatVersion }) => [Name, FormatVersion]))
     const isTrue = [...agents.stations.values()].every(
       (station) =>
-        this.#replacing.size === 0 && (station.formatMax === undefined || known.get(station.name) !== newestFormat),
+        this.#replacing.size === 0 && (station.formatMax === undefined || known.get(station.name) !== nextFormat),
     )
     return isTrue ? levels : undefined
   }
@@ -251,7 +254,7 @@ export class Upgrades {
       if (status !== 200) return false
     }
     const levels = await this.#levels(name)
-    if (levels?.Level !== firstFormat) return false
+    if (levels?.Level !== newestFormat) return false
     this.#unansweredUntil = undefined
     return true
   }

@@ -3,7 +3,7 @@ import { Agent, type AgentOptions } from '../../src/agent/agent.ts'
 import { dnsDefaults, dnsSettings } from '../../src/dns/dns-options.ts'
 import { RemoteDatacenters } from '../../src/dns/remote-datacenters.ts'
 import { dnsResponder, type Responder } from '../../src/dns/responder.ts'
-import { type FormatVersion, firstFormat } from '../../src/format-versions.ts'
+import { type FormatVersion, newestFormat } from '../../src/format-versions.ts'
 import { decode } from '../../src/formats/dns/codec.ts'
 import { type Message, types } from '../../src/formats/dns/message.ts'
 import { Dispatcher } from '../../src/http/dispatcher.ts'
@@ -11,11 +11,13 @@ import type { Io } from '../../src/io/io.ts'
 import { Random } from '../../src/io/random.ts'
 import type { Address, Millis, NodeId } from '../../src/model.ts'
 import type { StateMachine } from '../../src/replica/state-machine.ts'
+import { encodeCommand } from '../../src/store/command.ts'
 import type { Store } from '../../src/store/store.ts'
 import { dnsQuestion } from '../api/dns-question.ts'
 import { type Ledger, Violation } from './agent-ledger.ts'
 import { type AgentAnswer, answerOf, recordErrors } from './agent-requests.ts'
 import { tickInterval } from './cluster.ts'
+import { nextFormat } from './next-format.ts'
 import type { NodePlace, World } from './world.ts'
 
 /** One run of an agent, from its start to its stop or crash. */
@@ -38,7 +40,7 @@ export interface Station {
   joins: readonly string[] | undefined
   /** The address where it listens; changes when it moves. */
   host: string
-  /** The highest level that its build knows, from its next start on. Undefined: the highest of this build. */
+  /** The highest level that its build knows, from its next start on. Undefined: `Agents.defaultFormatMax`. */
   formatMax: FormatVersion | undefined
   /** The node id of its last run; '' before the first. */
   id: NodeId
@@ -77,8 +79,6 @@ export interface AgentsOptions {
   /** Default: agents do not look whether their hosts have rebooted. */
   bootId?: (name: string) => string
   gossip?: AgentOptions['gossip']
-  /** Agents get every tick. Default: only those that their schedule asks for, as in the product. */
-  everyTick?: boolean
   fail: (error: Error) => void
   /** Default: a single datacenter. */
   place?: Place
@@ -97,7 +97,8 @@ export class Agents {
   readonly stations = new Map<string, Station>()
   /** Called when an agent has read its disk. */
   onStart: (station: Station) => void = () => {}
-  /** Called when a server is about to save the command that raises the level. */
+  defaultFormatMax: FormatVersion = newestFormat
+  /** Called when a server is about to save the command that raises the level to `nextFormat`. */
   onLevelSaved: (name: string) => void = () => {}
   /** Whether an agent may refuse to start for this reason. It is started again. Default: only because of a failing disk. */
   mayRefuseStart: (station: Station, error: Error) => boolean = () => false
@@ -206,7 +207,7 @@ export class Agents {
         station.life = life
         this.#try(() => this.onStart(station))
         world.every(name, tickInterval, () => {
-          if (this.#options.everyTick === true || io.clock.now() >= agent.schedule.dueAt) agent.tick()
+          if (io.clock.now() >= agent.schedule.dueAt) agent.tick()
           // Before there is a leader, the configuration may not be on any disk.
           if (agent.leader() !== '') this.#try(() => this.#options.ledger.belongs(name, agent.identity.cluster))
         })
@@ -338,7 +339,7 @@ export class Agents {
         onFrame: (channel, receive) =>
           network.onFrame(channel, (bytes, reply) => {
             station.heardAt = world.now
-            if (formatMax === firstFormat) this.#try(() => expectFirstLevel(name, bytes))
+            if (formatMax === newestFormat) this.#try(() => expectKnownLevel(name, bytes))
             receive(bytes, reply)
           }),
       },
@@ -371,7 +372,7 @@ export class Agents {
     }
     store.formatOf = (data) => {
       const level = formatOf(data)
-      if (level > firstFormat) this.onLevelSaved(name)
+      if (level === nextFormat) this.onLevelSaved(name)
       return level
     }
     store.restore = (chunks) => {
@@ -453,7 +454,7 @@ export class Agents {
       checkUpdateInterval: 300_000,
       version: '1.8.0',
       build: '0.2.0',
-      ...(formatMax === undefined ? {} : { formatMax }),
+      formatMax: formatMax ?? this.defaultFormatMax,
       configuration: {},
     }
   }
@@ -474,14 +475,19 @@ export class Agents {
   }
 }
 
-/** Byte strings that are in every frame with a log or snapshot of a higher level, from its first command on. */
-const higherLevelMarks = ['level.set', 'event.add', 'SNAPv2', 'SNAPv3'] as const
+/** The bytes that are in a frame with the command that raises the level to `nextFormat`, or with a snapshot of that level. */
+const nextLevelMarks = {
+  command: Buffer.from(encodeCommand({ type: 'level.set', level: nextFormat })),
+  snapshot: Buffer.from(`SNAPv${String.fromCharCode(0x30 + nextFormat)}`),
+}
 
-/** @throws Violation when an agent that knows only the first level gets something of a higher one */
-function expectFirstLevel(name: string, bytes: Uint8Array): void {
+/** @throws Violation when an agent that does not know `nextFormat` gets something of that level */
+function expectKnownLevel(name: string, bytes: Uint8Array): void {
   const frame = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
-  const mark = higherLevelMarks.find((each) => frame.includes(each))
-  if (mark !== undefined) throw new Violation(`${name} knows only level ${firstFormat} and receives ${mark}`)
+  for (const [kind, mark] of Object.entries(nextLevelMarks)) {
+    if (frame.includes(mark))
+      throw new Violation(`${name} knows only level ${newestFormat} and receives a newer ${kind}`)
+  }
 }
 
 function addressesOf(host: string, server: boolean): NodePlace['addresses'] {

@@ -1,7 +1,6 @@
 /** Three simulated servers that have formed a cluster, with helpers for tests. */
 import assert from 'node:assert/strict'
 import type { ClusterStatusShape } from '../../src/api/shapes.ts'
-import type { FormatVersion } from '../../src/format-versions.ts'
 import { rcodes } from '../../src/formats/dns/message.ts'
 import { Random } from '../../src/io/random.ts'
 import type { Millis } from '../../src/model.ts'
@@ -11,7 +10,7 @@ import { World } from './world.ts'
 
 export const servers = ['s1', 's2', 's3']
 
-export async function cluster(formatMax?: FormatVersion, seed = 1) {
+export async function cluster(seed = 1) {
   const world = new World(seed)
   let failure: Error | undefined
   const fail = (error: Error) => {
@@ -21,7 +20,7 @@ export async function cluster(formatMax?: FormatVersion, seed = 1) {
   const bootId = (name: string) => `boot ${boots.get(name) ?? 0}`
   const agents = new Agents({ world, ledger: new Ledger(), random: new Random(seed), replica: {}, fail, bootId })
   world.onHalt = (_name, reason) => fail(reason)
-  for (const name of servers) agents.add(name, { server: true, expect: 3, formatMax })
+  for (const name of servers) agents.add(name, { server: true, expect: 3 })
   for (const name of servers) agents.start(name)
   const during = async (condition: () => boolean, time: Millis) => {
     const ended = await world.runWhile(() => failure === undefined && condition(), time, 10)

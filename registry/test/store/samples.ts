@@ -21,8 +21,8 @@ import type {
   ServiceDefinition,
   SessionDefinition,
 } from '../../src/model.ts'
-import { eventsFormat } from '../../src/store/cluster-events.ts'
 import { type Command, dated, type Result } from '../../src/store/command.ts'
+import { eventsFormat } from '../../src/store/migrations/log-levels.ts'
 import type { Operation } from '../../src/store/operation.ts'
 import { type ReplacementPair, type ReplacementRow, replacementRows } from '../../src/store/replacement.ts'
 import { encodeCommand, Store } from '../../src/store/store.ts'
@@ -117,7 +117,7 @@ export class Log {
   /** At a time of its own, unless the command has one. @returns the result; `last` is the command's index. */
   apply(command: Command): Result {
     const written = 'at' in command ? command : dated(command, 1000 * this.next)
-    return this.store.apply(this.next++, encodeCommand(written, undefined, this.store.level))
+    return this.store.apply(this.next++, encodeCommand(written))
   }
 
   get last(): number {

@@ -10,7 +10,7 @@ import { AclBootstrap } from './acl-bootstrap.ts'
 function leader() {
   const store = new Store()
   let index = 4
-  const apply = (command: Command) => store.apply(++index, encodeCommand(command, undefined, 4))
+  const apply = (command: Command) => store.apply(++index, encodeCommand(command))
   apply({ type: 'level.set', level: 4 })
   const disk = new SimulatedDisk(new Random(1)).open()
   const logged: string[] = []

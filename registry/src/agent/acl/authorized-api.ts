@@ -6,7 +6,6 @@
 
 import type { Access, Resource } from '../../acl/access.ts'
 import { PermissionDenied } from '../../errors.ts'
-import { aclFormat } from '../../store/acl/acl-commands.ts'
 import { attributed, type Command } from '../../store/command.ts'
 import type {
   AgentApi,
@@ -145,8 +144,7 @@ export function authorizedApi(agent: AgentApi, access: TokenAccess): AgentApi {
 }
 
 function restrictedWrite(agent: AgentApi, view: RestrictedView, access: TokenAccess): StateApi['write'] {
-  // Agents of older builds do not know the accessor field.
-  const signed = (command: Command) => (agent.view.level < aclFormat ? command : attributed(command, access.accessor))
+  const signed = (command: Command) => attributed(command, access.accessor)
   // The permission that a command needs depends on rows that may not have arrived yet, such as the service of an instance.
   const write = async (command: Command, hasCaughtUp = false): Promise<WriteResult> => {
     const retry = () => agent.acl.catchUp().then(() => write(command, true))

@@ -1,10 +1,6 @@
-/**
- * The leader's check of commands that come from other agents: an agent may have no access control, or an older copy of the tokens.
- * Before the cluster's level has tokens nothing is checked, since agents of older builds send none.
- */
+/** The leader's check of commands that come from other agents: an agent may have no access control, or an older copy of the tokens. */
 import { refusalMessage } from '../../acl/refusal-message.ts'
 import { PermissionDenied, Refused } from '../../errors.ts'
-import { aclFormat } from '../../store/acl/acl-commands.ts'
 import type { Command } from '../../store/command.ts'
 import type { StoreView } from '../../store/view.ts'
 import { refuseAbandoned } from '../leader/abandoned-hosts.ts'
@@ -16,7 +12,7 @@ import { missingPermission, refusedOperations } from './command-permissions.ts'
 export function checkCommand(command: Command, tokenKey: string, acl: AccessControl, view: StoreView): void {
   refuseAbandoned(command, view)
   refuseReplaced(command, view)
-  if (!acl.enabled || view.level < aclFormat) return
+  if (!acl.enabled) return
   if (isLogout(command, tokenKey, acl, view)) return
   const access = acl.forwardedAccess(tokenKey)
   const missing =

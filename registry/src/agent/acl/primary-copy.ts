@@ -1,11 +1,9 @@
 /**
  * Makes the policies, roles and tokens of this datacenter those of the primary one, command by command. Rows that
- * others refer to are written first and deleted last. Local tokens are left alone, here and there. Below
- * `newerApiFormat` rows are copied as `formerRow` makes them, and again in full when the level has risen.
+ * others refer to are written first and deleted last. Local tokens are left alone, here and there.
  */
 
 import { policyHash, roleHash, tokenHash } from '../../acl/content-hash.ts'
-import { formerRow, policyDefinition, templatePolicy } from '../../acl/implied-policies.ts'
 import {
   type AclPolicyDefinition,
   type AclRoleDefinition,
@@ -18,12 +16,11 @@ import {
   readOnlyPolicyId,
 } from '../../acl/model.ts'
 import type { AclPolicyShape, AclRoleShape, AclTokenShape } from '../../api/acl-shapes.ts'
-import { type FormatVersion, newerApiFormat } from '../../format-versions.ts'
 import type { AclCommand } from '../../store/acl/acl-commands.ts'
 import type { Result } from '../../store/command.ts'
-import type { PrimaryReader } from './primary-reader.ts'
 import { isCopyOfLocalToken } from '../migrations/copied-tokens.ts'
-import { grantsOf, policyOf, roleOf, tokenOf, wallTime } from './primary-rows.ts'
+import type { PrimaryReader } from './primary-reader.ts'
+import { policyOf, roleOf, tokenOf, wallTime } from './primary-rows.ts'
 import { rowDifferences } from './row-differences.ts'
 
 interface PrimaryLists {
@@ -35,7 +32,6 @@ interface PrimaryLists {
 
 interface PrimaryCopyOptions {
   view: () => AclView
-  level: () => FormatVersion
   digest: (text: string) => string
   reader: Pick<PrimaryReader, 'row'>
   /** @throws NotLeader, LeadershipLost */
@@ -46,13 +42,13 @@ interface PrimaryCopyOptions {
 const readsMax = 8
 const hiddenSecret = '<hidden>'
 
+const isBuiltin = (id: string): boolean => id === managementPolicyId || id === readOnlyPolicyId
+
 export class PrimaryCopy {
   readonly #options: PrimaryCopyOptions
   /** Writes that the state did not allow in this run. */
   #refusals: string[] = []
   #written = 0
-  /** Whether this run began below `newerApiFormat`. */
-  #isFormer = false
 
   constructor(options: PrimaryCopyOptions) {
     this.#options = options
@@ -64,20 +60,14 @@ export class PrimaryCopy {
     this.#written = 0
     const { digest } = this.#options
     const acl = this.#options.view()
-    this.#isFormer = this.#options.level() < newerApiFormat
-    const substitutes = this.#substitutes([...roles, ...(tokens ?? []).filter(({ Local }) => !Local)])
-    const listed = [
-      ...policies.map(listedRow),
-      ...[...substitutes.values()].map((row) => ({ ...row, hash: policyHash(row, digest) })),
-    ]
-    const policyChanges = rowDifferences(listed, acl.policies(), (row) => policyHash(row, digest))
+    const policyChanges = rowDifferences(policies.map(listedRow), acl.policies(), (row) => policyHash(row, digest))
     const roleChanges = rowDifferences(roles.map(listedRow), acl.roles(), (row) => roleHash(row, digest))
     const tokenChanges = tokens && this.#tokenChanges(tokens, acl)
     const goneTokens = new Set(tokenChanges?.gone.map(({ id }) => id))
     try {
       // A name that moves from one row to another is free in between.
       for (const row of policyChanges.inTheWay) await this.#setPolicy({ ...row, name: row.id })
-      await this.#forEach(policyChanges.changed, (id) => this.#readPolicy(id, substitutes.get(id), signal))
+      await this.#forEach(policyChanges.changed, (id) => this.#readPolicy(id, signal))
       for (const row of roleChanges.inTheWay) await this.#setRole({ ...row, name: row.id })
       const changedRoles = new Set(roleChanges.changed)
       for (const role of roles) if (changedRoles.has(role.ID)) await this.#setRole(roleOf(role))
@@ -86,31 +76,14 @@ export class PrimaryCopy {
       // Also if the primary was lost halfway: tokens revoked there must not stay valid here.
       for (const accessor of goneTokens) await this.#write({ type: 'acl.token.delete', accessor }, accessor)
       for (const { id } of roleChanges.gone) await this.#write({ type: 'acl.role.delete', id }, id)
-      // A primary of a lower level lacks a built-in policy.
+      // A primary may lack a built-in policy.
       for (const { id } of policyChanges.gone)
-        if (!this.#isBuiltin(id)) await this.#write({ type: 'acl.policy.delete', id }, id)
+        if (!isBuiltin(id)) await this.#write({ type: 'acl.policy.delete', id }, id)
     }
     const [first] = this.#refusals
     if (first === undefined) return this.#written
     const others = this.#refusals.length === 1 ? '' : `, and ${this.#refusals.length - 1} more`
     throw new Error(`could not replicate ${first}${others}`)
-  }
-
-  /** The policies that take the place of templated ones, by id. */
-  #substitutes(rows: readonly (AclRoleShape | AclTokenShape)[]): Map<string, AclPolicyDefinition> {
-    const templated = this.#isFormer ? rows.flatMap((row) => grantsOf(row).templatedPolicies ?? []) : []
-    const policies = templated.map((use) => policyDefinition(templatePolicy(use), this.#options.digest))
-    return new Map(policies.map((policy) => [policy.id, policy]))
-  }
-
-  /** The row as this datacenter can store it. */
-  #storable<Row extends AclTokenDefinition | AclRoleDefinition>(given: Row): Row {
-    const row = this.#isFormer ? formerRow(given, this.#options.digest).row : given
-    return { ...row, policies: this.#knownPolicies(row) }
-  }
-
-  #isBuiltin(id: string): boolean {
-    return id === managementPolicyId || (id === readOnlyPolicyId && this.#options.level() >= newerApiFormat)
   }
 
   #tokenChanges(all: readonly AclTokenShape[], acl: AclView) {
@@ -139,8 +112,7 @@ export class PrimaryCopy {
     }
   }
 
-  async #readPolicy(id: string, substitute: AclPolicyDefinition | undefined, signal: AbortSignal) {
-    if (substitute !== undefined) return () => this.#setPolicy(substitute)
+  async #readPolicy(id: string, signal: AbortSignal) {
     const found = await this.#options.reader.row<AclPolicyShape>('policy', id, signal)
     return found && (() => this.#setPolicy(policyOf(found)))
   }
@@ -149,7 +121,7 @@ export class PrimaryCopy {
     const { view, digest } = this.#options
     const known = view().policy(policy.id)
     // The rules of a built-in policy belong to the build: another one may write them in other words.
-    const next = known !== undefined && this.#isBuiltin(known.id) ? { ...policy, rules: known.rules } : policy
+    const next = known !== undefined && isBuiltin(known.id) ? { ...policy, rules: known.rules } : policy
     // The primary's list may have another hash for the same content.
     if (known !== undefined && policyHash(known, digest) === policyHash(next, digest)) return
     const command = { type: 'acl.policy.set', policy: next, create: known === undefined } as const
@@ -159,7 +131,7 @@ export class PrimaryCopy {
   async #setRole(given: AclRoleDefinition): Promise<void> {
     const { view, digest } = this.#options
     const known = view().role(given.id)
-    const role = this.#storable(given)
+    const role = { ...given, policies: this.#knownPolicies(given) }
     if (known !== undefined && roleHash(known, digest) === roleHash(role, digest)) return
     await this.#write({ type: 'acl.role.set', role, create: known === undefined }, `role ${JSON.stringify(role.name)}`)
   }
@@ -184,7 +156,7 @@ export class PrimaryCopy {
     const { view, digest } = this.#options
     const acl = view()
     const roles = given.roles.filter((id) => acl.role(id) !== undefined)
-    const token = this.#storable({ ...given, roles })
+    const token = { ...given, roles, policies: this.#knownPolicies(given) }
     const named = `token ${token.accessor}`
     const known = acl.token(token.accessor)
     const isSame = known !== undefined && isSameToken(known, token)

@@ -5,12 +5,12 @@
 
 import type { AclPolicyShape, AclRoleShape, AclTokenShape } from '../../api/acl-shapes.ts'
 import { NotLeader } from '../../errors.ts'
-import { newerApiFormat } from '../../format-versions.ts'
+import { minimumFormat } from '../../format-versions.ts'
 import type { Io } from '../../io/io.ts'
 import { Reconciler } from '../../lib/reconciler.ts'
 import { sharedRuns } from '../../lib/shared-runs.ts'
 import type { Index, Millis } from '../../model.ts'
-import { type AclCommand, aclFormat } from '../../store/acl/acl-commands.ts'
+import type { AclCommand } from '../../store/acl/acl-commands.ts'
 import type { Result } from '../../store/command.ts'
 import type { StoreView } from '../../store/view.ts'
 import type { AclReplicationStatus, DatacentersApi } from '../agent-api.ts'
@@ -53,7 +53,6 @@ export class AclReplication {
   #index: Index = 0
   /** Aborted when this server's leadership ends. */
   #term: AbortController | undefined
-  #hasReportedFormat = false
   #onProgress = () => {}
   /** Resolves when the copy has the current changes of the primary datacenter, or when that datacenter does not respond. */
   readonly catchUp: () => Promise<void> = sharedRuns(() => this.#catchUp())
@@ -65,7 +64,6 @@ export class AclReplication {
     this.#reader = new PrimaryReader({ datacenter: primary, node, token, http })
     this.#copy = new PrimaryCopy({
       view: () => view.acl,
-      level: () => view.level,
       digest: acl.digest,
       reader: this.#reader,
       propose,
@@ -108,7 +106,7 @@ export class AclReplication {
     const { primary, datacenter, view, acl, isLeader } = this.#options
     if (primary === '' || primary === datacenter || !acl.enabled) return false
     // A new cluster reaches that level in its first moments.
-    return view.level >= aclFormat && isLeader()
+    return view.level >= minimumFormat && isLeader()
   }
 
   #begin(): AbortController {
@@ -155,7 +153,6 @@ export class AclReplication {
     const roles = await this.#reader.list<AclRoleShape>('roles', 0, signal)
     const tokens = copiesTokens ? await this.#reader.list<AclTokenShape>('tokens', 0, signal) : undefined
     const lists = { policies: policies.rows, roles: roles.rows, tokens: tokens?.rows }
-    this.#reportFormat([...roles.rows, ...(tokens?.rows ?? [])])
     const before = view.acl.index
     const changes = await this.#copy.update(lists, signal)
     // One index counts for all tables, so the next run waits for what came after the first list.
@@ -170,21 +167,6 @@ export class AclReplication {
     this.#onProgress()
     const level = view.acl.index === before ? 'debug' : 'info'
     io.log(level, 'acl', 'ACL replication completed through remote index', { index: policies.index, changes })
-  }
-
-  #reportFormat(rows: readonly (AclRoleShape | AclTokenShape)[]): void {
-    const { io, view } = this.#options
-    if (this.#hasReportedFormat || view.level >= newerApiFormat) return
-    this.#hasReportedFormat = rows.some(
-      (row) => row.TemplatedPolicies || ('Local' in row && !row.Local && (row.Name || row.AuthMethod)),
-    )
-    if (!this.#hasReportedFormat) return
-    const until = `until this datacenter reaches data format level ${newerApiFormat}`
-    io.log(
-      'info',
-      'acl',
-      `${until}, templated policies are replicated as ordinary policies, and tokens are replicated without their name and auth method`,
-    )
   }
 
   #onFailure(error: Error): void {

@@ -1,18 +1,16 @@
 /**
- * Which build each agent of this datacenter runs, which level (`levels.ts`) it knows, and which agents keep the cluster
- * from a higher one. An agent announces build and level in its gossip tags; release 0.1.0 announces neither.
+ * Which build each agent of this datacenter runs, which level (`format-versions.ts`) it knows, and which agents keep the cluster
+ * from a higher one. An agent announces build and level in its gossip tags.
  */
-import { type FormatVersion, firstFormat } from '../../format-versions.ts'
+import { type FormatVersion, firstFormat, minimumFormat } from '../../format-versions.ts'
 import type { Member } from '../../model.ts'
 import type { Configuration } from '../../raft/message.ts'
 import type { AgentFormat } from '../agent-api.ts'
 import { withoutStaleNames } from '../members/stale-names.ts'
 
-const firstBuild = '0.1.0'
-
 /** The gossip tags of an agent that knows this level. */
 export function levelTags(build: string, level: FormatVersion): Record<string, string> {
-  return level === firstFormat ? {} : { rollcall: build, level: String(level) }
+  return { rollcall: build, level: String(level) }
 }
 
 /** The highest level that an agent knows. */
@@ -22,8 +20,10 @@ export function knownFormat({ level }: Member['tags']): FormatVersion {
 }
 
 function buildOf(tags: Member['tags']): Pick<AgentFormat, 'build' | 'level'> {
-  return { build: tags.rollcall ?? firstBuild, level: knownFormat(tags) }
+  return { build: tags.rollcall ?? '', level: knownFormat(tags) }
 }
+
+const buildText = (build: string): string => (build === '' ? 'an unknown version' : `Rollcall ${build}`)
 
 /** Every agent that applies the log, or may do so again: all members that have not left, and servers that gossip does not know. */
 export function agentFormats(members: readonly Member[], { servers }: Pick<Configuration, 'servers'>): AgentFormat[] {
@@ -47,12 +47,18 @@ export function commonFormat(agents: readonly AgentFormat[]): FormatVersion {
   return Math.min(...agents.map(({ level }) => level))
 }
 
+/** The running servers that would halt at `minimumFormat`. An agent that is away, or is no server, is refused until its upgrade. */
+export function outdatedServers(agents: readonly AgentFormat[]): AgentFormat[] {
+  const isRunning = ({ status }: AgentFormat) => status === 'alive' || status === 'suspect'
+  return agents.filter((agent) => agent.server && isRunning(agent) && agent.level < minimumFormat)
+}
+
 /** Why this agent keeps the cluster from `level`, and what helps; undefined when it does not. */
 export function blocker({ name, status, build, level: known }: AgentFormat, level: FormatVersion): string | undefined {
   if (status === 'none')
     return `server ${name} is not a cluster member: start it, or remove it from the Raft configuration`
   if (known < level)
-    return `${name} runs Rollcall ${build}, which supports only level ${known}: upgrade it, or remove it with "force-leave"`
+    return `${name} runs ${buildText(build)}, which supports only level ${known}: upgrade it, or remove it with "force-leave"`
   if (status === 'failed') return `${name} has failed: start it, or remove it with "force-leave"`
   return undefined
 }
@@ -69,5 +75,5 @@ export function formatRefusal(
 ): string | undefined {
   const { build: theirs, level: known } = buildOf(tags)
   if (known >= level) return undefined
-  return `"${name}" runs Rollcall ${theirs} (data format level ${known}), but the cluster is at level ${level}; upgrade it to ${build}`
+  return `"${name}" runs ${buildText(theirs)} (data format level ${known}), but the cluster is at level ${level}; upgrade it to ${build}`
 }

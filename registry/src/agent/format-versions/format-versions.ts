@@ -45,7 +45,7 @@ export class FormatVersions implements FormatVersionsApi {
 
   async status(stale: boolean): Promise<FormatStatus> {
     const { forward, members, operator, level } = this.#options
-    // An agent that lags behind must not say that there is a way back to the former build.
+    // An agent that lags behind must not say that there is a way back to the previous build.
     if (!stale) await forward.waitUntilFresh(false)
     const servers = await operator.servers(true).catch(() => [])
     const agents = agentFormats(members(), { servers })

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { matchSnapshot } from '../../../../test/snapshot.ts'
 import { member, performDuties, situation } from '../../../test/agent/leader-situation.ts'
 import { Busy } from '../../errors.ts'
+import { minimumFormat } from '../../format-versions.ts'
 import type { Io } from '../../io/io.ts'
 import { autopilotDefault } from '../../model.ts'
 import { type Command, encodeCommand } from '../../store/command.ts'
@@ -175,9 +176,25 @@ describe('the leader', () => {
     assert.doesNotMatch(JSON.stringify(duties({ ...now, view: store })), /autopilot/)
   })
 
+  it('only warns, once, while the level is below the minimum and cannot be raised', async () => {
+    const logged: string[] = []
+    const leader = new LeaderDuties({
+      io: { log: (_level: string, _area: string, message: string) => logged.push(message) } as unknown as Io,
+      situation: async () => ({ ...situation([member('host1')]), view: new Store() }),
+      write: () => assert.fail('written'),
+      change: () => assert.fail('changed'),
+      forceLeave: () => {},
+      transferLeadership: async () => false,
+    })
+    await leader.run()
+    await leader.run()
+    matchSnapshot(logged)
+  })
+
   it('updates the catalog also when a change of the servers fails', async () => {
     const store = new Store()
-    store.apply(1, encodeCommand({ type: 'autopilot.set', configuration: autopilotDefault }))
+    store.apply(1, encodeCommand({ type: 'level.set', level: minimumFormat }))
+    store.apply(2, encodeCommand({ type: 'autopilot.set', configuration: autopilotDefault }))
     const now = situation([member('host1'), member('host2', { status: 'left' })])
     now.configuration.servers.push({ id: 'id-host2', address: '10.0.0.2:8300', voter: true })
     const written: Command[] = []

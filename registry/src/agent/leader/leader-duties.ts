@@ -4,11 +4,10 @@
  * desired with the actual state as a whole, so running again is always safe.
  */
 import { LeadershipLost, NotLeader, Stopped } from '../../errors.ts'
-import type { FormatVersion } from '../../format-versions.ts'
+import { type FormatVersion, minimumFormat } from '../../format-versions.ts'
 import type { Io } from '../../io/io.ts'
 import type { AutopilotConfiguration, NodeName } from '../../model.ts'
 import type { ServerChange, ServerId } from '../../raft/message.ts'
-import { aclFormat } from '../../store/acl/acl-commands.ts'
 import type { Command, Result } from '../../store/command.ts'
 import { foreignServers, type ServerDuty, type ServerSituation, serverDuty } from '../servers/server-changes.ts'
 import { type CatalogSituation, catalogDuties } from './catalog-duties.ts'
@@ -28,8 +27,8 @@ export interface Situation extends CatalogSituation, ServerSituation {
 export function duties(situation: Situation): Duty[] {
   const change = serverDuty(situation).duty
   const first: Duty[] = situation.view.autopilot() === undefined ? [initialAutopilot(situation.initial)] : []
-  const { managementToken, nextFormat, view } = situation
-  if (managementToken !== undefined && (nextFormat ?? view.level) >= aclFormat) {
+  const { managementToken, nextFormat } = situation
+  if (managementToken !== undefined) {
     // Before autopilot, by which agents without that option know that the token is there (`awaitsFirstToken`).
     first.unshift({ log: 'created the token from acl.tokens.initial_management', command: managementToken })
   }
@@ -40,9 +39,11 @@ export function duties(situation: Situation): Duty[] {
   return [...first, ...(change === undefined ? [] : [change]), ...catalogDuties(situation)]
 }
 
+const outdatedServersWarning = `the cluster accepts no writes until every running server supports data format level ${minimumFormat}; run "registry operator levels", and upgrade or stop the servers with a lower level`
+
 function higherFormat(level: FormatVersion): Duty {
   return {
-    log: `raised the data format level to ${level}, which all agents support`,
+    log: `raised the data format level to ${level}`,
     command: { type: 'level.set', level },
   }
 }
@@ -84,6 +85,10 @@ export class LeaderDuties {
     let changed = false
     const now = await situation()
     for (const warning of [...foreignServers(now), ...serverDuty(now).waiting]) this.#warnOnce(warning)
+    if ((now.nextFormat ?? now.view.level) < minimumFormat) {
+      this.#warnOnce(outdatedServersWarning)
+      return false
+    }
     for (const duty of duties(now)) {
       try {
         if ('change' in duty) {

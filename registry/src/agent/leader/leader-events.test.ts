@@ -3,6 +3,7 @@ import assert from 'node:assert/strict'
 import { matchSnapshot } from '../../../../test/snapshot.ts'
 import { member, situation } from '../../../test/agent/leader-situation.ts'
 import { EventLog, service } from '../../../test/store/samples.ts'
+import { minimumFormat } from '../../format-versions.ts'
 import { catalogDuties } from './catalog-duties.ts'
 import { LeaderEvents } from './leader-events.ts'
 
@@ -16,7 +17,7 @@ describe('the leader tells', () => {
     electedBy: ['id-host1', 'id-host3'],
     configuration: { servers: members.map(({ name }) => server(name)) },
     members,
-    view: { level: 3 },
+    view: { level: minimumFormat },
   }
 
   it('each election once, with those who voted', async () => {
@@ -59,7 +60,7 @@ describe('the leader tells', () => {
 
   it('nothing while the cluster has no log of events, and then the election at last', async () => {
     const events = new LeaderEvents()
-    await events.report({ ...leadership, view: { level: 2 } }, () => assert.fail())
+    await events.report({ ...leadership, view: { level: minimumFormat - 1 } }, () => assert.fail())
     const reported: unknown[] = []
     await events.report(leadership, async (command) => reported.push(command))
     assert.equal(reported.length, 1)

@@ -3,10 +3,11 @@
  * and lost since. Looks at the whole configuration, so the origin of a change does not matter. A change that a former
  * leader made in its last moments is not reported.
  */
+
+import { minimumFormat } from '../../format-versions.ts'
 import { isReadReplica, type Member, type NodeName, type Term } from '../../model.ts'
 import type { Configuration, ServerId } from '../../raft/message.ts'
 import type { Predecessor } from '../../raft/raft.ts'
-import { eventsFormat } from '../../store/cluster-events.ts'
 import type { Command } from '../../store/command.ts'
 import type { StoreView } from '../../store/view.ts'
 
@@ -33,8 +34,8 @@ export class LeaderEvents {
    * @throws as `write`
    */
   async report(leadership: Leadership, write: (command: Command) => Promise<unknown>): Promise<void> {
-    // Below this level there is no event log.
-    if (leadership.view.level < eventsFormat) return
+    // A write would wait for the duty that raises the level, which runs after this report.
+    if (leadership.view.level < minimumFormat) return
     const { term, configuration } = leadership
     const names = new Map(configuration.servers.map(({ id, address }) => [id, nameOf(id, leadership) ?? address]))
     if (term !== this.#term) {

@@ -22,7 +22,6 @@ import {
 } from '../../model.ts'
 import { majority } from '../../raft/quorum.ts'
 import type { Replica } from '../../replica/replica.ts'
-import { aclFormat } from '../../store/acl/acl-commands.ts'
 import type { Command } from '../../store/command.ts'
 import type { StoreView } from '../../store/view.ts'
 import type { AgentFormat, Freshness, HealthReport, ReadResult } from '../agent-api.ts'
@@ -79,12 +78,8 @@ interface LeaderLoopOptions {
   heartbeatInterval: Millis
   /** The initial autopilot configuration, used until one is set. */
   autopilot: AutopilotConfiguration
-  access: {
-    /** Every request needs permissions, so the cluster must not wait for the level at which it has tokens. */
-    denies: boolean
-    /** Secret of `acl.tokens.initial_management`; '' where the cluster needs none. */
-    initialManagement: string
-  }
+  /** Secret of `acl.tokens.initial_management`; '' where the cluster needs none. */
+  initialManagement: string
   read(freshness: Freshness): Promise<ReadResult>
 }
 
@@ -365,8 +360,7 @@ export class LeaderLoop {
   }
 
   #managementToken(): Command | undefined {
-    const { io, view, access } = this.#options
-    const secret = access.initialManagement
+    const { io, view, initialManagement: secret } = this.#options
     if (secret === '') return undefined
     const uuid = () => io.random.uuid()
     return initialManagementToken({
@@ -379,16 +373,14 @@ export class LeaderLoop {
   }
 
   #nextFormat({ servers }: HealthReport): FormatVersion | undefined {
-    const { io, replica, view, access } = this.#options
-    // A removed server may not support the next level.
-    if (replica.hasRemovedFollowers) return undefined
-    if (access.denies && view.level < aclFormat) this.#formatUpgrade.request()
+    const { io, replica, view } = this.#options
     return this.#formatUpgrade.due({
       now: io.clock.now(),
       level: view.level,
       agents: this.#agentFormats(),
       isNew: view.autopilot() === undefined,
       isHealthy: servers.every(({ healthy }) => healthy),
+      hasRemovedFollowers: replica.hasRemovedFollowers,
     })
   }
 
@@ -463,7 +455,7 @@ export class LeaderLoop {
   #removeExpiredTokens(): void {
     const { io, forward, view } = this.#options
     const upTo = Math.round(io.clock.wall())
-    if (view.level < aclFormat || !this.#tokenExpiry.isDue(upTo, view.acl)) return
+    if (!this.#tokenExpiry.isDue(upTo, view.acl)) return
     forward.proposeOwn({ type: 'acl.token.expire', upTo }).catch((error: Error) => {
       io.log('debug', 'acl', `could not remove expired tokens: ${error.message}`)
     })

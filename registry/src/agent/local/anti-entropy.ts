@@ -3,7 +3,6 @@
  * either side, once a minute, and after a failure with a growing pause. `catalog-sync.ts` does one comparison.
  */
 import { LeadershipLost, NoLeader, Stopped } from '../../errors.ts'
-import type { FormatVersion } from '../../format-versions.ts'
 import type { Io } from '../../io/io.ts'
 import { Reconciler } from '../../lib/reconciler.ts'
 import { consulServiceId, type Millis, type NodeDefinition } from '../../model.ts'
@@ -61,8 +60,6 @@ export class AntiEntropy {
   #runs = 0
   /** The revision of the local state at the last check. */
   #revision = 0
-  /** The cluster's level at the last check: rows of a higher level have more fields. */
-  #level: FormatVersion | undefined
   #rowsLost = false
   #stopped = false
 
@@ -131,10 +128,8 @@ export class AntiEntropy {
 
   tick(now: Millis): void {
     const { revision } = this.#options.local
-    const { level } = this.#options.view
-    if (revision !== this.#revision || level !== (this.#level ?? level)) this.#reconciler.wake()
+    if (revision !== this.#revision) this.#reconciler.wake()
     this.#revision = revision
-    this.#level = level
     this.#reconciler.tick(now)
     this.#accepted.tick(now)
     this.#report.tick(now)

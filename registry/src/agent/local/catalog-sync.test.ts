@@ -1,10 +1,9 @@
 import assert from 'node:assert/strict'
-import { assertMentions } from '../../../../test/mentions.ts'
 import { matchSnapshot } from '../../../../test/snapshot.ts'
 import { SimulatedDisk } from '../../../test/sim/disk.ts'
 import { service } from '../../../test/store/samples.ts'
 import { notAnsweredYetOutput, startingOutput } from '../../api/container-meta.ts'
-import { firstFormat, newerApiFormat } from '../../format-versions.ts'
+import { minimumFormat } from '../../format-versions.ts'
 import { checkRegistration } from '../../http/json/registration.ts'
 import type { Io, ProbeOutcome } from '../../io/io.ts'
 import { Random } from '../../io/random.ts'
@@ -37,7 +36,6 @@ const check: CheckResult = {
 const here = (changes: Partial<LocalNode> = {}): LocalNode => ({
   node,
   server: false,
-  level: firstFormat,
   services: [],
   checks: [],
   outputMayWait: () => false,
@@ -74,15 +72,15 @@ describe('anti-entropy', () => {
     assert.equal(instance?.checks[0]?.status, 'critical')
   })
 
-  it('writes newer fields once the cluster has their level, and does not try before', () => {
+  it('writes the newer fields that the rows of a stored cluster lack, once its level is raised', () => {
     const store = new Store()
     const services = [{ ...web, socketPath: '/run/web.sock' }]
     const state = { services, checks: [{ ...check, serviceId: '', interval: '10s' }] }
-    sync(store, here(state))
-    store.apply(store.index + 1, encodeCommand({ type: 'level.set', level: newerApiFormat }))
-    const done = sync(store, here({ ...state, level: newerApiFormat }))
+    sync(store, here({ services: [web], checks: [{ ...check, serviceId: '' }] }))
+    store.apply(store.index + 1, encodeCommand({ type: 'level.set', level: minimumFormat }))
+    const done = sync(store, here(state))
     assert.deepEqual(done, ["Synced service 'web1'", "Synced check 'service:web1'"])
-    assert.deepEqual(sync(store, here({ ...state, services: [web], level: newerApiFormat })), ["Synced service 'web1'"])
+    assert.deepEqual(sync(store, here({ ...state, services: [web] })), ["Synced service 'web1'"])
   })
 
   it('writes the node anew when its datacenter was renamed, and leaves its services alone', () => {
@@ -177,9 +175,9 @@ describe('the catalog while an agent restarts', () => {
   beforeEach(() => {
     disk = new SimulatedDisk(new Random(1)).open()
     store = new Store()
+    write({ type: 'level.set', level: minimumFormat })
   })
-  const write = (command: Command) =>
-    store.apply(store.index + 1, encodeCommand(dated(command, now), undefined, store.level))
+  const write = (command: Command) => store.apply(store.index + 1, encodeCommand(dated(command, now)))
 
   /** A process of the agent, which reads from the disk what is registered. */
   async function start(log: Io['log'] = () => {}) {
@@ -209,23 +207,7 @@ describe('the catalog while an agent restarts', () => {
   }
   const statuses = () => store.nodeChecks(node.name).value.map(({ id, status, output }) => `${id} ${status} ${output}`)
 
-  it('says once what waits for a higher level, and writes it then', async () => {
-    const warnings: string[] = []
-    const { local, run } = await start((level, _area, message) => level === 'warn' && warnings.push(message))
-    await local.registerService({ ...web, socketPath: '/run/web.sock' }, [], false)
-    await run(0)
-    const { index } = store
-    await run(0)
-    assert.deepEqual([store.index, warnings.length], [index, 1])
-    assertMentions(warnings, 'SocketPath', newerApiFormat)
-    matchSnapshot(warnings)
-    write({ type: 'level.set', level: newerApiFormat })
-    await run(0)
-    assert.equal(store.instances('web').value[0]?.service.socketPath, '/run/web.sock')
-  })
-
   it('says why the catalog changes: what the client said, or what the comparison found', async () => {
-    write({ type: 'level.set', level: store.formatMax })
     const { local, run } = await start()
     const causes = () => [...store.clusterEvents().value].map(({ kind, cause }) => `${kind}: ${cause}`)
     const compare = async () => {

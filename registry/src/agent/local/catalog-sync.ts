@@ -10,7 +10,7 @@
 import { abandonedCheckId } from '../../api/abandoned-hosts.ts'
 import { containerPhase } from '../../api/container-meta.ts'
 import { AclNotFound, NoLeader, PermissionDenied, Refused, Stopped } from '../../errors.ts'
-import { type FormatVersion, newerApiFormat, newestFormat } from '../../format-versions.ts'
+import { minimumFormat } from '../../format-versions.ts'
 import type { Log } from '../../io/io.ts'
 import {
   type Check,
@@ -55,8 +55,6 @@ interface Difference {
 export interface LocalNode {
   node: NodeDefinition
   server: boolean
-  /** The level of the cluster. Fields that its rows do not have yet do not count as differences. */
-  level: FormatVersion
   services: ServiceDefinition[]
   checks: CheckResult[]
   /** Whether a check that differs only in its output can be written later (`check_update_interval`). */
@@ -106,12 +104,12 @@ function serviceDifference(
   row: Service | undefined,
   local: LocalNode,
 ): Difference | undefined {
-  const { node, level, checks, matched, syncedTags } = local
+  const { node, checks, matched, syncedTags } = local
   const tagsAreNew = service.enableTagOverride && syncedTags.differ(service)
   if (row !== undefined && !tagsAreNew && matched.get(service) === row) return undefined
   const keepsTags = row !== undefined && service.enableTagOverride && !tagsAreNew
   const wanted = keepsTags ? { ...service, tags: row.tags } : service
-  if (row !== undefined && same(serviceFields(wanted, level), serviceFields(row, level))) {
+  if (row !== undefined && same(serviceFields(wanted), serviceFields(row))) {
     matched.set(service, row)
     if (tagsAreNew) syncedTags.record(service)
     return undefined
@@ -144,7 +142,7 @@ function checkDifferences(
     const row = rows.get(check.id)
     rows.delete(check.id)
     if (belongsToLeader(check) || written.has(check.id)) continue
-    if (row !== undefined && same(checkFields(check, local.level), checkFields(row, local.level))) {
+    if (row !== undefined && same(checkFields(check), checkFields(row))) {
       // Urgent outputs: the first one explains the status, a default check's says whether it counts, Docker's whether a start failed.
       const isUrgent =
         row.output === '' ||
@@ -190,7 +188,7 @@ export function identityConflict(node: NodeDefinition, view: CatalogReads): stri
 
 const nodeFields = (node: NodeDefinition) => [node.id, node.address, node.datacenter, node.taggedAddresses, node.meta]
 /** Stored digests are made of this list, so a service without the newer fields has nothing in their place. */
-const serviceFields = (service: ServiceDefinition, level: FormatVersion) => [
+const serviceFields = (service: ServiceDefinition) => [
   service.name,
   service.tags,
   service.address,
@@ -199,12 +197,17 @@ const serviceFields = (service: ServiceDefinition, level: FormatVersion) => [
   service.meta,
   service.weights,
   service.enableTagOverride,
-  ...Object.entries(newerServiceFields(service, level)),
+  ...Object.entries(newerServiceFields(service, minimumFormat)),
 ]
-const checkFields = ({ name, status, notes, serviceId, type, interval, timeout }: CheckResult, level: FormatVersion) =>
-  level < newerApiFormat
-    ? [name, status, notes, serviceId, type]
-    : [name, status, notes, serviceId, type, interval, timeout]
+const checkFields = ({ name, status, notes, serviceId, type, interval, timeout }: CheckResult) => [
+  name,
+  status,
+  notes,
+  serviceId,
+  type,
+  interval,
+  timeout,
+]
 
 /**
  * Deep equality: keys of maps in any order, elements of lists in theirs; null, {} and [] are equal. Fast, since every
@@ -282,10 +285,8 @@ interface CatalogSyncOptions {
 
 export class CatalogSync {
   readonly #options: CatalogSyncOptions
-  /** The cache of `LocalNode.matched`, valid at `#level`. */
-  #matched = new WeakMap<ServiceDefinition, Service>()
-  #level: FormatVersion | undefined
-  #saidWhatWaits = false
+  /** The cache of `LocalNode.matched`. */
+  readonly #matched = new WeakMap<ServiceDefinition, Service>()
   readonly #digests = new WeakMap<ServiceDefinition, string>()
   readonly #outputDue = new Map<string, Millis>()
   /** The writes that no token may do, and when that was logged. */
@@ -318,12 +319,9 @@ export class CatalogSync {
       if (conflict !== undefined) throw new Refused(conflict)
       const catalogNode = view.node(node.name).value
       local.resumeChecks(catalogNode?.checks ?? [])
-      if (view.level !== this.#level) this.#matched = new WeakMap()
-      this.#level = view.level
       const localNode: LocalNode = {
         node,
         server,
-        level: view.level,
         services: local.services().map(({ definition }) => definition),
         checks: local.checks().map(({ result }) => result),
         outputMayWait: (id) => this.#outputMayWait(id),
@@ -334,7 +332,6 @@ export class CatalogSync {
         this.#consulSeen = true
         log('info', 'agent', `Synced service '${consulServiceId}'`)
       }
-      this.#logWhatWaits(localNode)
       const registered = isAbandoned(view, node.name) ? { ...localNode, services: [], checks: [] } : localNode
       const steps = differences(withoutReplaced(view, registered), catalogNode)
       const digests = await this.#noteAccepted(localNode, catalogNode)
@@ -388,8 +385,7 @@ export class CatalogSync {
     const rows = new Map(catalog?.services.map((row) => [row.id, row]))
     const held: string[] = []
     for (const service of services) {
-      const digest =
-        this.#digests.get(service) ?? acl.digest(JSON.stringify([service.id, serviceFields(service, newestFormat)]))
+      const digest = this.#digests.get(service) ?? acl.digest(JSON.stringify([service.id, serviceFields(service)]))
       this.#digests.set(service, digest)
       digests.set(digestKey(service.id), digest)
       if (rows.has(service.id) && this.#matched.get(service) === rows.get(service.id)) held.push(digest)
@@ -473,18 +469,6 @@ export class CatalogSync {
     const isDone = (await this.#attempt(command, acl.ownKey('work'))) === undefined
     if (isDone) log('warn', 'agent', `Deregistered service '${serviceId}': ${cause}`)
     return isDone
-  }
-
-  /** Warns once of fields that wait for a higher level. Not of the times of checks, which nearly every agent has. */
-  #logWhatWaits({ level, services }: LocalNode): void {
-    if (level >= newerApiFormat || this.#saidWhatWaits) return
-    const waiting = services.find(({ ports, socketPath, locality }) => ports ?? socketPath ?? locality)
-    if (waiting === undefined) return
-    this.#saidWhatWaits = true
-    const message =
-      'the Ports, SocketPath and Locality fields of services do not appear in the catalog or DNS until the cluster ' +
-      `reaches data format level ${newerApiFormat}; run "registry operator levels" to see the current level`
-    this.#options.log('warn', 'agent', message, { service: waiting.id })
   }
 
   #logBlocked(command: Command, key: string, hasEnded: boolean): void {

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict'
 import { mentions } from '../../../../test/mentions.ts'
 import { matchSnapshot } from '../../../../test/snapshot.ts'
-import { aclToken } from '../../../test/store/samples.ts'
 import {
   AclNotFound,
   BadRequest,
@@ -16,6 +15,7 @@ import {
   Unanswered,
   Unreachable,
 } from '../../errors.ts'
+import { firstFormat, minimumFormat } from '../../format-versions.ts'
 import type { Io } from '../../io/io.ts'
 import { Random } from '../../io/random.ts'
 import type { Address, Index } from '../../model.ts'
@@ -65,7 +65,7 @@ function trial(
     },
     abandonLeader: (to: Address) => abandoned.push(to),
   }
-  const store = { level: 1, autopilot: () => undefined }
+  const store = { level: minimumFormat }
   const forward = new Forward({
     io: { clock: { now: () => now, wall: () => 0 }, random: new Random(1) } as unknown as Io,
     deadlines,
@@ -132,38 +132,47 @@ describe('forwarding', () => {
     const unknown = encodeCommand({ type: 'kv.burn' } as never)
     await assert.rejects(forward.proposeAsLeader(new Uint8Array([1, 2, 3])), BadRequest)
     await assert.rejects(forward.proposeAsLeader(unknown), BadRequest)
-    const huge = encodeCommand({ type: 'kv.set', key: 'k', value: Buffer.alloc(4_000_000), flags: '0' })
+    const huge = encodeCommand({ type: 'kv.set', key: 'k', value: Buffer.alloc(4_200_000), flags: '0' })
     await assert.rejects(forward.proposeAsLeader(huge), TooLarge)
     assert.deepEqual(proposed, [])
     assert.deepEqual(await forward.proposeAsLeader(encodeCommand(put)), { index: 1, result: { value: true } })
   })
 
-  it('keeps commands out of the log that agents of older builds would stop at', async () => {
-    let proposed = 0
-    const { forward, store } = trial({ propose: async () => ({ index: ++proposed, result: { value: true } }) })
-    const set: Command = { type: 'acl.token.set', token: aclToken(1), create: true }
-    const restored: Command = { type: 'replacement.add', id: 'x', part: 0, pairs: [], rows: [set] }
-    for (const command of [set, restored]) {
-      await assert.rejects(
-        forward.proposeOwn(command),
-        (error) => error instanceof Refused && mentions(error, 4) && matchSnapshot(error),
-      )
-    }
-    assert.equal(proposed, 0)
-    store.level = 4
-    for (const command of [set, restored]) await forward.proposeOwn(command)
-    assert.equal(proposed, 2)
+  it('as the leader, holds back every other command until the level has risen to the minimum', async () => {
+    const proposed: string[] = []
+    const raised = Promise.withResolvers<void>()
+    const { forward, replication, store } = trial({
+      propose: async (data) => ({ index: proposed.push(decodeCommand(data).type), result: { value: true } }),
+    })
+    store.level = firstFormat
+    replication.waitApplied = () => raised.promise
+    const waiting = forward.proposeOwn(put)
+    await forward.proposeOwn({ type: 'level.set', level: minimumFormat })
+    assert.deepEqual(proposed, ['level.set'])
+    store.level = minimumFormat
+    raised.resolve()
+    await waiting
+    assert.deepEqual(proposed, ['level.set', 'kv.set'])
   })
 
-  it('takes the longest value that can be configured from level 2 on, and says so before', async () => {
-    const { forward, replication, store } = trial({ propose: async () => ({ index: 1, result: { value: true } }) })
+  it('as the leader, gives a command up if the level stays below the minimum', async () => {
+    const { forward, store, pass } = trial({ propose: () => assert.fail('proposed') })
+    store.level = minimumFormat - 1
+    await Promise.all([assert.rejects(forward.proposeOwn(put), NotLeader), pass(8000)])
+  })
+
+  it('sends no write to the leader of a cluster below the minimum level', async () => {
+    const { forward, store, asked, pass } = trial({ ask: async () => ({ index: 0 }) })
+    store.level = minimumFormat - 1
+    const isRefusal = (error: unknown) => error instanceof Refused && mentions(error, 8, 9) && matchSnapshot(error)
+    await Promise.all([assert.rejects(forward.write(put), isRefusal), pass(8000)])
+    assert.deepEqual(asked, ['read'])
+  })
+
+  it('takes the longest value that can be configured', async () => {
+    const { forward, replication } = trial({ propose: async () => ({ index: 1, result: { value: true } }) })
     replication.applied = 1
     const longest: Command = { ...put, value: Buffer.alloc(3 * 1024 * 1024) }
-    await assert.rejects(
-      forward.write(longest),
-      (error) => error instanceof TooLarge && mentions(error, 2) && matchSnapshot(error),
-    )
-    store.level = 2
     assert.deepEqual(await forward.write(longest), { index: 1, value: true })
   })
 
@@ -181,17 +190,6 @@ describe('forwarding', () => {
       replication.applied = 1
       assert.deepEqual(await forward.write({ type: 'txn', operations: [] }), { index: 1, ...result })
     }
-  })
-
-  it('a forwarded transaction is answered with base64 text at level 1, and with bytes from level 2 on', async () => {
-    const pair = { key: 'a', value: Buffer.from('a'), flags: '0', lockIndex: 0, createIndex: 1, modifyIndex: 1 }
-    const result = { value: true, results: [{ type: 'kv', pair }] }
-    const { forward, store } = trial({ propose: async () => ({ index: 1, result }) })
-    const data = encodeCommand({ type: 'txn', operations: [] })
-    const readAtLevel1 = { value: true, results: [{ type: 'kv', pair: { ...pair, value: 'YQ==' } }] }
-    assert.deepEqual(await forward.proposeForwarded({ data }), { index: 1, result: readAtLevel1 })
-    store.level = 2
-    assert.deepEqual(await forward.proposeForwarded({ data }), { index: 1, result })
   })
 
   it('the leader asks what the token of a client may do, and none for its own duties', async () => {

@@ -16,7 +16,8 @@
  * the running round may have begun before an entry that they must see.
  *
  * Promises: a write is applied at most once. NoLeader means that it was certainly not applied; LeadershipLost that it may have
- * been.
+ * been. Nothing is written below `minimumFormat`, where the state would drop parts of a command: writes wait until the leader has
+ * raised the level.
  */
 import {
   BadRequest,
@@ -30,10 +31,10 @@ import {
   Unanswered,
   Unreachable,
 } from '../../errors.ts'
+import { minimumFormat } from '../../format-versions.ts'
 import { addressText } from '../../io/address.ts'
 import type { Io } from '../../io/io.ts'
-import { formatLevelError } from '../../lib/format-level-error.ts'
-import { hasCode } from '../../lib/message-codes.ts'
+import { codeText, hasCode } from '../../lib/message-codes.ts'
 import type { Address, Index, Millis } from '../../model.ts'
 import type { Replica } from '../../replica/replica.ts'
 import {
@@ -44,9 +45,8 @@ import {
   encodeCommand,
   type LoggedCommand,
   type Result,
-  requiredFormat,
 } from '../../store/command.ts'
-import { bytesFormat, readResult, writtenResult } from '../../store/kv/value-encoding.ts'
+import { readResult } from '../../store/kv/value-encoding.ts'
 import type { StoreView } from '../../store/view.ts'
 import type { WriteId } from '../../store/write-deduplication.ts'
 import type { WriteResult } from '../agent-api.ts'
@@ -64,8 +64,7 @@ export interface WriteRequest {
 }
 export interface WriteReply {
   index: Index
-  /** The result as `writtenResult` returns it. */
-  result: unknown
+  result: Result
 }
 export interface ReadRequest {
   cluster: string
@@ -75,17 +74,11 @@ export interface ReadReply {
   index: Index
 }
 
-/** A committed write. */
-interface Written {
-  index: Index
-  result: Result
-}
-
 interface ForwardOptions {
   io: Io
   deadlines: Deadlines
   rpc: RpcChannel
-  store: Pick<StoreView, 'level' | 'autopilot'>
+  store: Pick<StoreView, 'level'>
   replication: Replication
   replica: Replica | undefined
   /** Whether the token with this key may write the command; '' for the anonymous one. @throws PermissionDenied, AclNotFound */
@@ -139,10 +132,10 @@ export class Forward {
    */
   async write(command: Command, tokenKey = ''): Promise<WriteResult> {
     const { replication, io } = this.#options
-    if (this.#options.store.level < requiredFormat(command)) await this.#awaitFormat(command)
+    if (this.#options.store.level < minimumFormat) await this.#expectMinimumFormat()
     const sequence = ++this.#sequence
     this.#pendingWrites.add(sequence)
-    let written: Written
+    let written: WriteReply
     try {
       const now = dated(command, io.clock.wall())
       written = await this.#retryUntilDeadline(() => this.#writeOnce(now, sequence, tokenKey))
@@ -231,16 +224,17 @@ export class Forward {
   async proposeAsLeader(
     data: Uint8Array,
     asked: { command?: LoggedCommand | undefined; tokenKey?: string } = {},
-  ): Promise<Written> {
-    const { replica, replication, store, authorize } = this.#options
+  ): Promise<WriteReply> {
+    const { replica, replication, store, authorize, holdTimeout } = this.#options
     if (replica === undefined || replica.status.role !== 'leader') throw new NotLeader()
     if (data.length > commandBytesMax) {
-      const bytes = `the write is too large: ${data.length} bytes, but the limit is ${commandBytesMax}`
-      const remedy = `values take a quarter less space from data format level ${bytesFormat}, see "registry operator levels"`
-      throw new TooLarge(store.level < bytesFormat ? `${bytes}; ${remedy}` : bytes)
+      throw new TooLarge(`the write is too large: ${data.length} bytes, but the limit is ${commandBytesMax}`)
     }
     const decoded = asked.command ?? decodeCommand(data)
-    this.#expectFormat(decoded)
+    if (store.level < minimumFormat && decoded.type !== 'level.set') {
+      // The sender may try again: the command is not in the log.
+      if (!(await this.#awaitMinimumFormat(holdTimeout))) throw new NotLeader()
+    }
     if (asked.tokenKey !== undefined) {
       try {
         authorize(decoded, asked.tokenKey)
@@ -258,15 +252,13 @@ export class Forward {
   }
 
   /** As the leader: `proposeAsLeader` for a command of its own. */
-  proposeOwn(command: Command): Promise<Written> {
-    const { io, store } = this.#options
-    return this.proposeAsLeader(encodeCommand(dated(command, io.clock.wall()), undefined, store.level))
+  proposeOwn(command: Command): Promise<WriteReply> {
+    return this.proposeAsLeader(encodeCommand(dated(command, this.#options.io.clock.wall())))
   }
 
   /** As the leader: `proposeAsLeader` for another agent. */
-  async proposeForwarded({ data, tokenKey = '' }: Omit<WriteRequest, 'cluster'>): Promise<WriteReply> {
-    const { index, result } = await this.proposeAsLeader(data, { tokenKey })
-    return { index, result: writtenResult(result, this.#options.store.level) }
+  proposeForwarded({ data, tokenKey = '' }: Omit<WriteRequest, 'cluster'>): Promise<WriteReply> {
+    return this.proposeAsLeader(data, { tokenKey })
   }
 
   /** As the leader: the commit index, valid under the lease or confirmed by a quorum. @throws NotLeader */
@@ -316,24 +308,25 @@ export class Forward {
     void next.catch(() => undefined).finally(() => this.#startNextRound(consistent, next))
   }
 
-  /**
-   * A leader of an older build would skip the fields that it does not know, so the sender looks at the level, too. The first leader of a
-   * cluster raises it a moment after its election, before it sets autopilot. @throws Refused
-   */
-  async #awaitFormat(command: Command): Promise<void> {
-    const { store, replication, io, holdTimeout } = this.#options
+  /** The sender checks the level, too: a leader of release 0.9.0 accepts writes at any level. @throws NoLeader, Refused */
+  async #expectMinimumFormat(): Promise<void> {
+    const { store, holdTimeout } = this.#options
     await this.waitUntilFresh(false)
-    const until = io.clock.now() + holdTimeout
-    while (store.level < requiredFormat(command) && store.autopilot() === undefined) {
-      if (!(await this.#waitApplied(replication.applied + 1, until))) break
-    }
-    this.#expectFormat(command)
+    if (await this.#awaitMinimumFormat(holdTimeout)) return
+    const reason = `writes need data format level ${minimumFormat}, but the cluster is at level ${store.level}`
+    throw new Refused(
+      `${reason}; run "registry operator levels" to see what prevents raising it ${codeText('format-level')}`,
+    )
   }
 
-  #expectFormat(command: Command): void {
-    const [needed, { level }] = [requiredFormat(command), this.#options.store]
-    if (level >= needed) return
-    throw formatLevelError(`"${command.type}"`, needed, level)
+  /** Resolves to false when the store is still below `minimumFormat` after the timeout. */
+  async #awaitMinimumFormat(timeout: Millis): Promise<boolean> {
+    const { store, replication, io } = this.#options
+    const until = io.clock.now() + timeout
+    while (store.level < minimumFormat) {
+      if (!(await this.#waitApplied(replication.applied + 1, until))) return false
+    }
+    return true
   }
 
   #writeId(sequence: number): WriteId {
@@ -341,10 +334,10 @@ export class Forward {
     return [this.#origin, sequence, oldest - 1]
   }
 
-  async #writeOnce(command: Command, sequence: number, tokenKey: string): Promise<Written> {
+  async #writeOnce(command: Command, sequence: number, tokenKey: string): Promise<WriteReply> {
     const { replication } = this.#options
     const numbered: LoggedCommand = { ...command, from: this.#writeId(sequence) }
-    const data = encodeCommand(numbered, undefined, this.#options.store.level)
+    const data = encodeCommand(numbered)
     if (replication.isLeader) return this.proposeAsLeader(data, { command: asDecoded(numbered), tokenKey })
     const request: WriteRequest = { cluster: replication.cluster, data, ...(tokenKey !== '' && { tokenKey }) }
     const { index, result } = (await this.#request('write', request)) as WriteReply

@@ -19,7 +19,7 @@
  * tells by how much. Entries of another cluster are not applied, unless all known servers belong to that one.
  */
 import { Refused, Stopped } from '../../errors.ts'
-import { type FormatVersion, firstFormat, newestFormat } from '../../format-versions.ts'
+import { type FormatVersion, newestFormat } from '../../format-versions.ts'
 import { addressText, parseAddress } from '../../io/address.ts'
 import type { Io } from '../../io/io.ts'
 import { LogThrottle } from '../../io/log-throttle.ts'
@@ -151,10 +151,9 @@ export class Observer implements Replication {
     return report !== undefined && this.#options.io.clock.now() < report.until ? report.names : []
   }
 
-  /** The level that requests state for this agent. The first level is left out. */
+  /** The level that requests state for this agent. */
   get #formats(): Pick<FollowRequest, 'level'> {
-    const { level = newestFormat } = this.#options
-    return level === firstFormat ? {} : { level }
+    return { level: this.#options.level ?? newestFormat }
   }
 
   waitApplied(index: Index): Promise<void> {

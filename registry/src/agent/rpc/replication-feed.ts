@@ -9,7 +9,6 @@ import { inBatches } from '../../io/batches.ts'
 import type { Io } from '../../io/io.ts'
 import type { Index, Millis, NodeId, NodeName } from '../../model.ts'
 import type { Replica } from '../../replica/replica.ts'
-import { aclFormat } from '../../store/acl/acl-commands.ts'
 import { canHaveSecrets, commandWithoutSecrets } from '../../store/secrets.ts'
 import type { StoreView } from '../../store/view.ts'
 import type { AccessControl } from '../acl/access-control.ts'
@@ -134,8 +133,8 @@ export class ReplicationFeed {
   }
 
   #sentData(data: Uint8Array): Uint8Array {
-    const { io, store } = this.#options
-    if (store.level < aclFormat || !canHaveSecrets(data)) return data
+    const { io } = this.#options
+    if (!canHaveSecrets(data)) return data
     let sent = this.#withoutSecrets.get(data)
     if (sent === undefined) {
       sent = commandWithoutSecrets(data, io.cipher.sha256)

@@ -5,13 +5,12 @@
 import { secretHash, signInKeyHash } from '../../acl/secret-hash.ts'
 import { type TunnelHostRequest, tunnelAddressOf } from '../../api/network-peers.ts'
 import { BadRequest, PermissionDenied, Refused } from '../../errors.ts'
+import { minimumFormat } from '../../format-versions.ts'
 import type { Io, PeerProof } from '../../io/io.ts'
-import { formatLevelError } from '../../lib/format-level-error.ts'
 import { canonicalIp } from '../../lib/ip.ts'
 import { codeText } from '../../lib/message-codes.ts'
 import { Reconciler } from '../../lib/reconciler.ts'
 import { isLive, type Member, type Millis, type NodeName, serfHealthId } from '../../model.ts'
-import { aclFormat } from '../../store/acl/acl-commands.ts'
 import {
   type ClusterSecurity,
   type SecurityCommand,
@@ -19,13 +18,14 @@ import {
   securityStages,
 } from '../../store/cluster-security.ts'
 import { rowNamed } from '../../store/network/network-peers.ts'
-import { type NetworkPeerCommand, networkPeersFormat } from '../../store/network/peer-commands.ts'
+import type { NetworkPeerCommand } from '../../store/network/peer-commands.ts'
 import type { StoreView } from '../../store/view.ts'
 import type { AccessControl } from '../acl/access-control.ts'
 import type { Admission, AdmissionRequest, JoinTerms, SecurityApi, SecurityStatus } from '../agent-api.ts'
 import type { Keyrings } from '../encryption/keyring-file.ts'
 import { initialManagementToken } from '../leader/initial-management.ts'
 import type { Pools } from '../members/pools.ts'
+import { renewedHostPolicies } from '../migrations/host-policies.ts'
 import type { Forward } from '../rpc/forward.ts'
 import type { ExpectServer } from '../rpc/frame-receiver.ts'
 import { parseFields } from '../rpc/parse-fields.ts'
@@ -35,7 +35,6 @@ import { firstPeersOf } from './first-peers.ts'
 import { type Founding, removeFounding } from './founding.ts'
 import { type ClusterTls, clusterTls, connectionRules, type HostIdentity, saveIdentity } from './host-identity.ts'
 import { hostOf, hostTokenAccessors, removeHostTokens, saveHostTokens } from './host-tokens.ts'
-import { renewedHostPolicies } from '../migrations/host-policies.ts'
 import type { IdentityGrant, IdentityRequest, SuccessorRequest } from './identity-grant.ts'
 import { type CertificateMaker, certificateNames, IdentityGrants } from './identity-grants.ts'
 import { joinTokenText } from './join-token.ts'
@@ -181,7 +180,6 @@ export class ClusterSecuritySetup implements SecurityApi {
   }
 
   async status(): Promise<SecurityStatus> {
-    if (!(await this.#hasFormat())) return this.#status()
     return (await this.#options.forward.requestLeader('security', {}, async () => this.#status())) as SecurityStatus
   }
 
@@ -293,7 +291,6 @@ export class ClusterSecuritySetup implements SecurityApi {
   /** @throws Refused if the cluster cannot take a tunnel host */
   #tunnelAdmission(name: NodeName, host: TunnelHostRequest, joinToken: string): SetupCommand {
     const { store } = this.#options
-    if (store.level < networkPeersFormat) throw formatLevelError('the tunnel', networkPeersFormat, store.level)
     if (firstPeersOf(store, name).Hosts.every(({ Name }) => sameName(Name, name))) {
       throw new Refused(
         `no other host is in the private network, so ${name} could not reach the cluster through the tunnel; run "scripts/join.sh --tunnel" on a member first`,
@@ -325,31 +322,18 @@ export class ClusterSecuritySetup implements SecurityApi {
     io.log('info', 'security', "revoked this host's tokens, because it is leaving the cluster")
   }
 
-  /** Whether the cluster's level supports protection. Below it, the leader's build may not know these requests. */
-  async #hasFormat(): Promise<boolean> {
-    const { store, forward } = this.#options
-    if (store.level < aclFormat) await forward.waitUntilFresh(false)
-    return store.level >= aclFormat
-  }
-
   /** Returns the state's answer. The leader writes these commands itself: permissions were checked before. */
   async #write(command: SetupCommand): Promise<boolean> {
     const { forward } = this.#options
-    if (!(await this.#hasFormat())) throw this.#formatRefusal()
     return forward.requestProposal('secure', command, (numbered) => this.#proposeSecurity(numbered)) as Promise<boolean>
   }
 
   async #proposeSecurity(command: SetupCommand): Promise<boolean> {
     if (!command.type.startsWith('security.') && command.type !== 'network.host.admit')
       throw new BadRequest('expected a security command')
-    if (this.#options.store.level < aclFormat) throw this.#formatRefusal()
     const { result } = await this.#options.forward.proposeOwn(command)
     if ('error' in result) throw new Refused(result.error)
     return result.value
-  }
-
-  #formatRefusal(): Refused {
-    return formatLevelError('securing the cluster', aclFormat, this.#options.store.level)
   }
 
   #members(): Member[] {
@@ -378,7 +362,7 @@ export class ClusterSecuritySetup implements SecurityApi {
   async #found({ authority, gossipKey, managementToken: secret }: Founding): Promise<void> {
     const { store, forward, io } = this.#options
     if (store.security.security === undefined) {
-      if (store.level < aclFormat) return
+      if (store.level < minimumFormat) return
       const hash = secretHash(io.cipher.sha256, secret)
       const uuid = () => io.random.uuid()
       const token = initialManagementToken({ secret, hash, acl: store.acl, uuid, wall: io.clock.wall() })

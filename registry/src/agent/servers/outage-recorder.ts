@@ -10,7 +10,6 @@ import type { Io } from '../../io/io.ts'
 import { Reconciler } from '../../lib/reconciler.ts'
 import type { Index, Millis } from '../../model.ts'
 import type { Replica } from '../../replica/replica.ts'
-import { eventsFormat } from '../../store/cluster-events.ts'
 import type { StoreView } from '../../store/view.ts'
 import type { Freshness } from '../agent-api.ts'
 import type { Forward } from '../rpc/forward.ts'
@@ -109,7 +108,7 @@ export class OutageRecorder {
     if (outage === undefined) return
     // After a restart, the store has the latest events only once the leader has committed an entry.
     await read('consistent')
-    const start = store.level < eventsFormat ? undefined : startOf(outage, store)
+    const start = startOf(outage, store)
     if (start !== undefined) {
       await forward.proposeOwn({ type: 'event.add', kind: 'server-outage', node: '', cause: outageCause(start) })
     }

@@ -63,7 +63,7 @@ class OpenNodeFile {
   damagedId: NodeId | ''
   /** This server has abandoned its cluster: the log is to be set aside before it is read. */
   isLogAbandoned: boolean
-  /** The version of Rollcall that used this data directory last; undefined while the cluster is at level 1. */
+  /** The version of Rollcall that used this data directory last; undefined until this server belongs to a cluster. */
   build: string | undefined
   readonly #io: Io
   readonly #hadLeft: boolean

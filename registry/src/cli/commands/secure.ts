@@ -6,7 +6,6 @@ import { timing } from '../../client/node/command-timing.ts'
 import { booleanFlag } from '../../formats/typed-flags.ts'
 import { count } from '../../lib/counts.ts'
 import type { Millis } from '../../model.ts'
-import { aclFormat } from '../../store/acl/acl-commands.ts'
 import { securityStages } from '../../store/cluster-security.ts'
 import { columns, defineCommand, type Invocation } from '../command.ts'
 import { rollcallOnly } from './shared/rollcall-only.ts'
@@ -43,10 +42,7 @@ Securing a cluster cannot be undone. On Docker hosts, run scripts/join.sh --secu
         '-require-tokens would lock out every client, because no tokens exist yet. Run "registry secure" first, or scripts/join.sh --secure on Docker hosts',
       )
     }
-    if (before.Target < target) {
-      await reachLevel(call)
-      await patiently(() => client.security.protect(target))
-    }
+    if (before.Target < target) await patiently(() => client.security.protect(target))
     const status = await followStages(call, before, target)
     const isNew = await makeManagementToken(call)
     if (before.Stage >= securityStages.deny && !isNew) out('The cluster is already secured and requires tokens.')
@@ -85,30 +81,6 @@ async function followStages(
     if (timing.now() - changed > slowAfter && obstacles !== complaint && obstacles !== '') {
       complaint = obstacles
       err(`Waiting: ${obstacles}. The cluster continues automatically, even if you interrupt this command.`)
-    }
-    await timing.pause(pollInterval)
-  }
-}
-
-/**
- * Raises the level now rather than a day after an upgrade: a protected cluster does not go back to the former release.
- * @throws Error that names the agents of older builds
- */
-async function reachLevel({ client: { operator }, out }: Invocation): Promise<void> {
-  const end = timing.now() + timeout
-  for (;;) {
-    const { Level: level, Obstacles: obstacles } = await patiently(() => operator.levels())
-    if (level >= aclFormat) return
-    if (obstacles.length === 0) {
-      const raised = await patiently(() => operator.raiseLevel())
-      out(
-        `The cluster is now at data format level ${raised}. You can no longer roll back its agents to an older release.`,
-      )
-    } else if (timing.now() > end) {
-      const reasons = obstacles.join('; ')
-      throw new Error(
-        `securing the cluster requires data format level ${aclFormat}, but the cluster cannot move beyond level ${level}: ${reasons}`,
-      )
     }
     await timing.pause(pollInterval)
   }

@@ -87,7 +87,7 @@ function dataLoss(reports: readonly HostBackup[], now: Millis): Millis {
 
 function replicas({ containers }: ProjectService): Loss {
   if (containers.some(({ isBasic }) => isBasic))
-    return uncertain('health and data are unknown until all hosts are upgraded')
+    return uncertain('health and data are unknown until the host reports its containers')
   if (writtenData(containers.map(withoutUncopiedMounts)).length > 0)
     return uncertain('the other replicas have separate data')
   return { Outcome: 'continues', Text: 'will keep running on another host' }

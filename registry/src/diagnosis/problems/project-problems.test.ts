@@ -325,7 +325,7 @@ describe('a multi-host project', () => {
     matchSnapshot(found.flatMap(({ names }) => names))
   })
 
-  it('has the containers of a host with an older release, without their health', () => {
+  it('has the containers of a host without a report, without their health', () => {
     const { reader, project, whatIf, titles } = shop({ 'host3/db': null })
     const container = (name: string, service: string, isRunning: boolean) => ({
       ...{ host: 'old', project: 'my_shop', name, isRunning, address: '', nameFault: undefined },
@@ -341,6 +341,6 @@ describe('a multi-host project', () => {
       [whatIf('old'), titles(), project().Hosts.at(-1)],
       [['my_shop-db:'], [], { Name: 'old', Report: 'basic' }],
     )
-    assertMentions(project().Notes, 'old', 'levels -raise')
+    assertMentions(project().Notes, 'old', 'not been reported')
   })
 })

@@ -13,7 +13,6 @@ import type {
 } from '../../api/project-shapes.ts'
 import { rfc3339Time } from '../../formats/go-time.ts'
 import { count, listed, shortened } from '../../lib/counts.ts'
-import { containerReportsFormat } from '../../store/container-reports.ts'
 import { plainText, plainTitle } from '../plain-text.ts'
 import type { Problem } from '../problems/problem.ts'
 import { backupCoverage } from './backup-coverage.ts'
@@ -37,7 +36,7 @@ export function projectShape(project: ProjectState, problems: readonly Problem[]
   const { name, hosts, services, notes } = project
   const Services = services.map((each) => serviceShape(each, services))
   const basic = hosts.filter(({ report }) => report === 'basic').map((host) => host.name)
-  const upgradeNote = `Health, exit codes, images and mounts on ${shortened(basic)} are not known. Upgrade all hosts, then run "registry operator levels -raise" on any host: they need data format level ${containerReportsFormat}.`
+  const unreportedNote = `Health, exit codes, images and mounts on ${shortened(basic)} are not known, because the containers have not been reported yet. If this lasts, check the registrator there.`
   const status = worst(Services)
   const [other] = status === 'passing' || status === '' ? problems.flatMap(presentFaults(project)) : []
   return {
@@ -47,7 +46,7 @@ export function projectShape(project: ProjectState, problems: readonly Problem[]
     Hosts: hosts.map(({ name, report }) => ({ Name: name, Report: report })),
     Services,
     URLs: [...new Set(services.flatMap(({ containers }) => containers.flatMap(({ urls }) => urls)))].sort(),
-    Notes: [...(basic.length > 0 ? [upgradeNote] : []), ...notes],
+    Notes: [...(basic.length > 0 ? [unreportedNote] : []), ...notes],
   }
 }
 

@@ -1,6 +1,6 @@
 /**
  * The multi-host Compose projects, with their services and containers. Status, what-if, wait, metrics and the web UI all read this model.
- * Containers come from the hosts' reports. For a host without a report, as during an upgrade, the Meta of the private network has
+ * Containers come from the hosts' reports. For a host without a report, the Meta of the private network has
  * the names of its containers and whether they run.
  */
 

@@ -71,8 +71,7 @@ async function txn(call: EndpointCall): Promise<HttpResponse> {
     (await writeTransaction(api.view, operations, (all) =>
       api.write({ type: 'txn', operations: all, cause: writeCause(call) }),
     ))
-  if (done.value && operations.some(({ type }) => !type.startsWith('kv.')))
-    logDroppedFields(call, given, 'node', 'catalog')
+  if (done.value && operations.some(({ type }) => !type.startsWith('kv.'))) logDroppedFields(call, given, 'node')
   return resultResponse(call, done)
 }
 

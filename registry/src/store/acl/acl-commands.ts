@@ -1,7 +1,6 @@
-/** Commands that change access control, from `aclFormat` on. The state checks names and references; the front ends check everything else. */
+/** Commands that change access control. The state checks names and references; the front ends check everything else. */
 
-import type { AclPolicyDefinition, AclRoleDefinition, AclTokenDefinition, Grants } from '../../acl/model.ts'
-import type { FormatVersion } from '../../format-versions.ts'
+import type { AclPolicyDefinition, AclRoleDefinition, AclTokenDefinition } from '../../acl/model.ts'
 import type { Index, Millis } from '../../model.ts'
 import {
   expectBoolean,
@@ -14,9 +13,6 @@ import {
   malformedField,
 } from '../command-validation.ts'
 import { type LoginCommand, loginShapes } from './logins.ts'
-
-/** From this level on the replicated state has tokens, policies and roles. */
-export const aclFormat: FormatVersion = 4
 
 export type AclCommand =
   /** Creates the first management token. `reset`: repeats the bootstrap, if the last one was at this index. */
@@ -101,20 +97,4 @@ export const aclShapes: Readonly<Record<AclCommand['type'], (command: Fields) =>
   },
   'acl.role.delete': (command) => expectUuid(command.id),
   ...loginShapes,
-}
-
-/**
- * Whether the command has something that a cluster below `newerApiFormat` would lose. `builtin/global-read-only` is an ordinary policy
- * there, when an archive or the primary datacenter has brought it.
- */
-export function isOfNewerApi(command: AclCommand): boolean {
-  const isNewer = ({ templatedPolicies = [] }: Grants) => templatedPolicies.length > 0
-  switch (command.type) {
-    case 'acl.token.set':
-      return isNewer(command.token) || Boolean(command.token.name || command.token.authMethod)
-    case 'acl.role.set':
-      return isNewer(command.role)
-    default:
-      return Object.hasOwn(loginShapes, command.type)
-  }
 }

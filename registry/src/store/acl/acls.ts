@@ -20,10 +20,11 @@ import {
   managementPolicyId,
   readOnlyPolicyId,
 } from '../../acl/model.ts'
-import { type FormatVersion, newerApiFormat } from '../../format-versions.ts'
+import type { FormatVersion } from '../../format-versions.ts'
 import type { Index, Millis } from '../../model.ts'
 import type { Result } from '../command.ts'
 import { newerGrantFields, newerTokenFields } from '../format-fields.ts'
+import { newerApiFormat } from '../migrations/log-levels.ts'
 import type { StateChange } from '../state-changes.ts'
 import { caseFolded, Table } from '../table.ts'
 import type { Watchers } from '../watchers.ts'

@@ -1,4 +1,4 @@
-/** Auth methods and their binding rules: a part of `Acls`, which has the tokens that they make. From `newerApiFormat` on. */
+/** Auth methods and their binding rules: a part of `Acls`, which has the tokens that they make. */
 import type { AclView, AuthMethod, AuthMethodDefinition, BindingRule, BindingRuleDefinition } from '../../acl/model.ts'
 import type { ClusterEvent, Index } from '../../model.ts'
 import { expectBoolean, expectIndex, expectRecord, expectText, expectUuid, type Fields } from '../command-validation.ts'

@@ -4,7 +4,7 @@
  */
 
 import { isDeepStrictEqual } from 'node:util'
-import { type FormatVersion, newerApiFormat } from '../../format-versions.ts'
+import type { FormatVersion } from '../../format-versions.ts'
 import {
   type Check,
   type CheckId,
@@ -20,6 +20,7 @@ import {
 } from '../../model.ts'
 import type { Command, Result } from '../command.ts'
 import { newerCheckFields, newerServiceFields } from '../format-fields.ts'
+import { newerApiFormat } from '../migrations/log-levels.ts'
 import type { StateChange } from '../state-changes.ts'
 import type { Watchers } from '../watchers.ts'
 import { ChangeIndexes, type ChangeIndexesState } from './change-indexes.ts'

@@ -14,9 +14,9 @@ import {
 } from '../../../test/store/network-samples.ts'
 import { aclUuid, bytesOf, Log, node } from '../../../test/store/samples.ts'
 import { BadRequest, TooNew } from '../../errors.ts'
-import { type Command, decodeCommand, encodeCommand, type Result, requiredFormat } from '../command.ts'
+import { type Command, decodeCommand, encodeCommand, type Result } from '../command.ts'
+import { networkPeersFormat } from '../migrations/log-levels.ts'
 import { Store } from '../store.ts'
-import { networkPeersFormat } from './peer-commands.ts'
 
 function openLog(level = networkPeersFormat) {
   const log = new Log()
@@ -217,18 +217,14 @@ describe('the table of network peers', () => {
 })
 
 describe('data format 9', () => {
-  it('is required by every command of the table', async () => {
-    await fc.assert(fc.property(networkCommand, (command) => requiredFormat(command) === networkPeersFormat))
-  })
-
   // The last build of format 8 wrote the file: the host `vps` has a catalog entry for 10.210.1.0/24, and a container report.
-  it('opens a snapshot of format 8, and writes the same bytes until the level rises', () => {
+  it('opens a snapshot of format 8, and keeps its level in the next snapshot until the level rises', () => {
     const bytes = readFileSync(new URL('../../../test/data/snapshots/level-8.bin', import.meta.url))
     const log = new Log()
     log.store.restore([bytes])
     log.next = log.store.index + 1
+    log.store.restore([bytesOf(log.store.snapshot())])
     assert.deepEqual([log.store.level, log.store.containerReports().value.length], [8, 1])
-    assert.deepEqual(bytesOf(log.store.snapshot()), bytes)
     log.apply({ type: 'level.set', level: networkPeersFormat })
     log.apply(setHost('nas', 2))
     log.apply(addDevice('laptop', 3, 'vps'))

@@ -10,12 +10,9 @@ import {
   type TunnelHostRequest,
 } from '../../api/network-peers.ts'
 import { BadRequest } from '../../errors.ts'
-import type { FormatVersion } from '../../format-versions.ts'
 import { parseSubnet } from '../../lib/subnet.ts'
 import type { NodeName } from '../../model.ts'
 import { excerpt, expectBoolean, expectRecord, expectText, expectUuid, type Fields } from '../command-validation.ts'
-
-export const networkPeersFormat: FormatVersion = 9
 
 export type NetworkPeerCommand =
   | { type: 'network.host.set'; name: NodeName; host: TunnelHostRequest }

@@ -7,6 +7,5 @@ configuration entries are refused with the cause, and nothing is stored:
   - '500 Namespace must be "default", got "a": namespaces and partitions are not supported'
 intentions by names and by id are sources of one entry, which goes with the last of them:
   - 'intentions and configuration entries are stored but have no effect: Rollcall has no service mesh, and "deny" does not block connections'
-configuration entries in archives come back whole, or are left out with a warning below their level:
+configuration entries in archives come back whole, with a warning that they have no effect:
   - 'intentions and configuration entries are stored but have no effect: Rollcall has no service mesh, and "deny" does not block connections'
-  - "skipped snapshot data that this cluster does not support: configuration entries and intentions"

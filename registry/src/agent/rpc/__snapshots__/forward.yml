@@ -1,8 +1,5 @@
-forwarding keeps commands out of the log that agents of older builds would stop at:
-  - 'Refused: "acl.token.set" needs level 4 of the data format, but the cluster is at level 1; upgrade all hosts, then run "registry operator levels -raise" [format-level]'
-  - 'Refused: "replacement.add" needs level 4 of the data format, but the cluster is at level 1; upgrade all hosts, then run "registry operator levels -raise" [format-level]'
-forwarding takes the longest value that can be configured from level 2 on, and says so before:
-  - 'TooLarge: the write is too large: 4194375 bytes, but the limit is 4194304; values take a quarter less space from data format level 2, see "registry operator levels"'
+forwarding sends no write to the leader of a cluster below the minimum level:
+  - 'Refused: writes need data format level 9, but the cluster is at level 8; run "registry operator levels" to see what prevents raising it [format-level]'
 forwarding its error messages say what to do:
   - "the write may or may not have been applied: no answer; check the result before you retry"
   - this agent is at index 0 and did not catch up to index 12 within 7000 ms; try again, use another agent, or add ?stale to read this agent's local data

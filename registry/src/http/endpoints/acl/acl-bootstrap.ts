@@ -9,7 +9,6 @@ import type { EndpointCall, Endpoints } from '../../endpoint.ts'
 import { JsonFields, parseJson } from '../../json/decode-json.ts'
 import { whileAclEnabled } from '../../permissions.ts'
 import { type HttpResponse, json } from '../../response.ts'
-import { expectAclFormat } from './acl-requests.ts'
 import { tokenShape } from './acl-shapes.ts'
 
 export const aclBootstrapEndpoints: Endpoints = {
@@ -41,7 +40,6 @@ async function bootstrap(call: EndpointCall): Promise<HttpResponse<AclTokenShape
     legacy: { type: 'management', rules: '' },
   }
   try {
-    expectAclFormat(api)
     await api.bootstrapAcl(token)
   } catch (error) {
     if (!(error instanceof Refused && error.message.startsWith('ACL bootstrap no longer allowed'))) throw error

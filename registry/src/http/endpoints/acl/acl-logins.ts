@@ -166,7 +166,7 @@ function expectValidMethod({ type, tokenLifetime, locality }: AuthMethodDefiniti
   }
 }
 
-/** Writes nothing for an unknown method, as `removeRule` does: below `newerApiFormat` the leader would refuse it. */
+/** Writes nothing for an unknown method, as `removeRule` does. */
 async function removeMethod(call: EndpointCall): Promise<HttpResponse> {
   const name = methodName(call)
   if ((await currentView(call)).authMethod(name)) await writeAcl(call, { type: 'acl.method.delete', name })

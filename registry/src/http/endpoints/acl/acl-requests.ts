@@ -2,10 +2,8 @@
 
 import type { Access } from '../../../acl/access.ts'
 import type { AclView } from '../../../acl/model.ts'
-import type { StateApi } from '../../../agent/agent-api.ts'
 import { BadRequest, PermissionDenied, Refused } from '../../../errors.ts'
-import { formatLevelError } from '../../../lib/format-level-error.ts'
-import { type AclCommand, aclFormat } from '../../../store/acl/acl-commands.ts'
+import type { AclCommand } from '../../../store/acl/acl-commands.ts'
 import { parseUuid } from '../../../store/uuid.ts'
 import type { StoreView } from '../../../store/view.ts'
 import { readBody } from '../../body.ts'
@@ -115,13 +113,7 @@ export function aclId(text: string, lookup: string): string {
   return found.id
 }
 
-/** @throws as `expectAclFormat` and `AgentApi.write` */
+/** @throws as  `AgentApi.write` */
 export async function writeAcl({ api }: EndpointCall, command: AclCommand): Promise<void> {
-  expectAclFormat(api)
   await api.write(command)
-}
-
-/** @throws Refused while agents of an older build are in the cluster */
-export function expectAclFormat({ view: { level } }: StateApi): void {
-  if (level < aclFormat) throw formatLevelError('access control', aclFormat, level)
 }

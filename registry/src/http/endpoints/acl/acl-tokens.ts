@@ -9,7 +9,6 @@ import {
 } from '../../../acl/model.ts'
 import type { AclTokenShape, ExpandedTokenShape } from '../../../api/acl-shapes.ts'
 import { AclNotFound, BadRequest, Refused } from '../../../errors.ts'
-import { newerApiFormat } from '../../../format-versions.ts'
 import { caseFolded } from '../../../store/table.ts'
 import { parseUuid } from '../../../store/uuid.ts'
 import type { EndpointCall, Endpoints } from '../../endpoint.ts'
@@ -57,8 +56,7 @@ export const aclTokenEndpoints: Endpoints = {
     summary:
       'Lists tokens. Secrets are included if you have `acl:write`. To filter, use one of `?policy=ID`, `?role=ID`, `?servicename=` and `?authmethod=`.',
     ...aclRead,
-    // A server of an older build would answer a selection with all tokens.
-    needsServer: (call) => whileAclEnabled(call) && mayAcl(call, 'write') && call.api.view.level >= newerApiFormat,
+    needsServer: (call) => whileAclEnabled(call) && mayAcl(call, 'write'),
     answer: list,
   },
   'PUT /v1/acl/token': { summary: 'Creates a token.', ...changesTokens, answer: decoding(failure, createToken) },

@@ -261,7 +261,7 @@ async function registerService(call: EndpointCall): Promise<HttpResponse> {
     const replace = typedTruth(call.query.get('replace-existing-checks') ?? '').value === true
     await call.api.local.registerService(service, checks, replace, writeCause(call))
     call.once(refusals).delete(service.id)
-    logDroppedFields(call, body, 'service', 'agent')
+    logDroppedFields(call, body, 'service')
     return empty()
   } catch (error) {
     const { message } = error as Error
@@ -287,7 +287,7 @@ async function registerCheck(call: EndpointCall): Promise<HttpResponse> {
   const check = checkRegistration(body, scriptsOf(call))
   expectRoomForChecks(registeredAtAgent(call.api.local), [], [check])
   await call.api.local.registerCheck(check)
-  logDroppedFields(call, body, 'check', 'agent')
+  logDroppedFields(call, body, 'check')
   return empty()
 }
 

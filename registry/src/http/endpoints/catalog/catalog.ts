@@ -263,7 +263,7 @@ async function register(call: EndpointCall): Promise<HttpResponse> {
   expectRoomForChecks(registeredInCatalog(call.api.view, command.node.name), [service], command.checks)
   try {
     const { value } = await call.api.write({ ...command, cause: writeCause(call) })
-    logDroppedFields(call, given, 'node', 'catalog')
+    logDroppedFields(call, given, 'node')
     return json(call, value)
   } catch (error) {
     throw unknownServiceError(error, command, call.api.view) ?? error

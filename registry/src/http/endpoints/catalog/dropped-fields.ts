@@ -1,6 +1,5 @@
 /** Logs, once for each field, the fields of an accepted registration that the catalog does not keep. */
 
-import { newerApiFormat } from '../../../format-versions.ts'
 import type { EndpointCall } from '../../endpoint.ts'
 
 type Row = 'node' | 'service' | 'check'
@@ -10,12 +9,6 @@ const neverKept: Readonly<Record<Row, readonly string[]>> = {
   node: [...ofEnterprise, 'Locality'],
   service: [...ofEnterprise, 'Kind', 'Proxy', 'Connect', 'AI'],
   check: [...ofEnterprise, 'ExposedPort', 'Definition.SessionName'],
-}
-/** Fields that the catalog keeps from `newerApiFormat` on. Until then only the agent keeps them. */
-const keptLater: Readonly<Record<Row, readonly string[]>> = {
-  node: [],
-  service: ['Ports', 'SocketPath', 'Locality'],
-  check: ['Interval', 'Timeout'],
 }
 
 /** Members that hold rows, by their names in lower case. */
@@ -29,19 +22,13 @@ const rowsByName = new Map<string, Row>([
 const said = () => new Set<string>()
 
 /** @param body as it was sent @param row the kind of its top level; operations of a transaction name their own */
-export function logDroppedFields(call: EndpointCall, body: unknown, row: Row, to: 'agent' | 'catalog'): void {
-  const isEarly = to === 'catalog' && call.api.view.level < newerApiFormat
+export function logDroppedFields(call: EndpointCall, body: unknown, row: Row): void {
   for (const [kind, path] of givenFields(body, row)) {
-    const isIt = (name: string) => name.toLowerCase() === path
-    const never = neverKept[kind].find(isIt)
-    const field = never ?? (isEarly ? keptLater[kind].find(isIt) : undefined)
+    const field = neverKept[kind].find((name) => name.toLowerCase() === path)
     const subject = `the ${kind} field ${field}`
     if (field === undefined || call.once(said).has(subject)) continue
     call.once(said).add(subject)
-    const reason = never
-      ? 'Rollcall does not use it'
-      : `it requires data format level ${newerApiFormat}. Register again once "registry operator levels" shows that level`
-    call.services.log('warn', 'agent', `ignored ${subject} in a registration: ${reason}`)
+    call.services.log('warn', 'agent', `ignored ${subject} in a registration: Rollcall does not use it`)
   }
 }
 

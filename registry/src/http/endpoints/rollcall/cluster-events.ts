@@ -5,11 +5,10 @@
 
 import { shownCause } from '../../../api/secrets.ts'
 import type { ClusterEventShape } from '../../../api/shapes.ts'
-import { BadRequest, Refused } from '../../../errors.ts'
+import { BadRequest } from '../../../errors.ts'
 import { parseDuration } from '../../../formats/duration.ts'
 import { parseRfc3339, rfc3339Time } from '../../../formats/go-time.ts'
 import { clusterEventKinds, type Index } from '../../../model.ts'
-import { eventsFormat } from '../../../store/cluster-events.ts'
 import { concerns, eventLog, eventLogTopics, type LoggedEvent, publicId } from '../../../store/event-log.ts'
 import { caseFolded } from '../../../store/table.ts'
 import type { Indexed, StoreView } from '../../../store/view.ts'
@@ -48,10 +47,6 @@ type Matcher = (event: LoggedEvent) => boolean
 
 /** The events since `index`, newest first. Only a matching event raises the index and so ends a blocking query. */
 function changesSince(index: Index, view: StoreView, matches: Matcher, max: number): Indexed<Iterable<LoggedEvent>> {
-  if (view.level < eventsFormat && view.index > 0) {
-    const message = `the event log requires data format level ${eventsFormat}, but the cluster is at level ${view.level}`
-    throw new Refused(`${message}; run "registry operator levels" to see what prevents raising the level`)
-  }
   const all = eventLog(view)
   const [newest] = selected(all, index, matches, 1)
   const { leftOut } = view.clusterEvents()

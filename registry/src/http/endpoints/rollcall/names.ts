@@ -3,8 +3,6 @@ import { isNamingScheme, markOf, namingSchemes } from '../../../api/container-me
 import type { NameClaimsShape, NamesShape } from '../../../api/shapes.ts'
 import { BadRequest } from '../../../errors.ts'
 import { rfc3339Time } from '../../../formats/go-time.ts'
-import { formatLevelError } from '../../../lib/format-level-error.ts'
-import { namingFormat } from '../../../store/naming.ts'
 import type { EndpointCall, Endpoints } from '../../endpoint.ts'
 import { empty, type HttpResponse, json } from '../../response.ts'
 import { operatorWrite } from '../operator.ts'
@@ -65,11 +63,7 @@ async function setScheme({ api, query }: EndpointCall): Promise<HttpResponse> {
       `expected ?scheme= to be one of ${namingSchemes.join(', ')}, received ${JSON.stringify(scheme)}`,
     )
   }
-  const { level } = (await api.read('default')).view
-  if (level >= namingFormat) await api.write({ type: 'naming.set', scheme })
-  else if (scheme !== 'image') {
-    throw formatLevelError('changing the naming scheme', namingFormat, level)
-  }
+  await api.write({ type: 'naming.set', scheme })
   return empty()
 }
 

@@ -7,9 +7,8 @@ import type {
   TunnelHostShape,
 } from '../../../api/network-peers.ts'
 import { BadRequest, Refused } from '../../../errors.ts'
-import { formatLevelError } from '../../../lib/format-level-error.ts'
 import { rowNamed } from '../../../store/network/network-peers.ts'
-import { networkPeersFormat, validateDevice, validateTunnelHost } from '../../../store/network/peer-commands.ts'
+import { validateDevice, validateTunnelHost } from '../../../store/network/peer-commands.ts'
 import { readBody } from '../../body.ts'
 import type { EndpointCall, Endpoints } from '../../endpoint.ts'
 import { JsonFields, parseJson } from '../../json/decode-json.ts'
@@ -75,7 +74,6 @@ export function tunnelHostRequest(name: string, fields: JsonFields<keyof TunnelH
 async function setHost(call: EndpointCall): Promise<HttpResponse<TunnelHostShape>> {
   const { api, name } = call
   const host = tunnelHostRequest(name, new JsonFields(parseJson(await readBody(call)), ''))
-  await expectFormat(call, 'the tunnel')
   await api.write({ type: 'network.host.set', name, host })
   return json(call, writtenRow((await api.read('default')).view.networkPeers().value.Hosts, name))
 }
@@ -85,7 +83,6 @@ async function addDevice(call: EndpointCall): Promise<HttpResponse<DeviceShape>>
   const fields = new JsonFields<keyof DeviceRequest>(parseJson(await readBody(call)), '')
   const device: DeviceRequest = { PublicKey: fields.text('PublicKey'), Host: fields.text('Host') }
   validateDevice(name, device)
-  await expectFormat(call, 'adding a device')
   await api.write({ type: 'network.device.add', name, device })
   return json(call, writtenRow((await api.read('default')).view.networkPeers().value.Devices, name))
 }
@@ -96,15 +93,7 @@ async function remove(
 ): Promise<HttpResponse<boolean>> {
   const { api, name } = call
   if (name === '') throw new BadRequest('expected the name of a host or device at the end of the path')
-  const { view } = await api.read('default')
-  return json(call, view.level >= networkPeersFormat && (await api.write({ type, name })).value)
-}
-
-/** The first leader of a new cluster raises the level before it sets autopilot, and a write waits for that. */
-async function expectFormat({ api }: EndpointCall, feature: string): Promise<void> {
-  const { view } = await api.read('default')
-  if (view.level < networkPeersFormat && view.autopilot() !== undefined)
-    throw formatLevelError(feature, networkPeersFormat, view.level)
+  return json(call, (await api.write({ type, name })).value)
 }
 
 function writtenRow<Row extends { Name: string }>(rows: readonly Row[], name: string): Row {

@@ -6,8 +6,6 @@ import type { DefaultChecksShape, NoticeShape } from '../../../api/shapes.ts'
 import { BadRequest } from '../../../errors.ts'
 import { parseRfc3339 } from '../../../formats/go-time.ts'
 import { typedTruth } from '../../../formats/typed-values.ts'
-import { formatLevelError } from '../../../lib/format-level-error.ts'
-import { noticesFormat } from '../../../store/notices.ts'
 import { readBody } from '../../body.ts'
 import type { EndpointCall, Endpoints } from '../../endpoint.ts'
 import { parseJson } from '../../json/decode-json.ts'
@@ -80,10 +78,6 @@ async function setDefaultChecks({ api, query }: EndpointCall): Promise<HttpRespo
   const isOn = typedTruth(text).value
   if (text === '' || isOn === undefined)
     throw new BadRequest(`expected ?enable= to be true or false, received ${JSON.stringify(text)}`)
-  const { level } = (await api.read('default')).view
-  if (level >= noticesFormat) await api.write({ type: 'defaultChecks.set', isOn })
-  else if (isOn) {
-    throw formatLevelError('enabling default checks', noticesFormat, level)
-  }
+  await api.write({ type: 'defaultChecks.set', isOn })
   return empty()
 }

@@ -2,7 +2,7 @@
  * Tokens, policies and roles in the records of Consul, for its archives; an older Consul skips newer fields. Their
  * links to each other are ids; one that leads nowhere is left in the record, and the state drops it.
  */
-import { formerRow, uuidOf } from '../../../acl/implied-policies.ts'
+import { uuidOf } from '../../../acl/implied-policies.ts'
 import {
   type AclPolicyDefinition,
   type AclRole,
@@ -99,18 +99,6 @@ export function aclRow(kind: number, fields: JsonFields, digest: Digest): Replac
     default:
       return { type: 'acl.role.set', role: { ...named(fields), ...grantsOf(fields) }, create: true }
   }
-}
-
-/** A row of an archive for a cluster below `newerApiFormat`, which can then take every token and role. */
-export function formerAclRows(given: ReplacementRow, digest: Digest): ReplacementRow[] {
-  const made = (policy: AclPolicyDefinition) => ({ type: 'acl.policy.set', policy, create: true }) as const
-  if (given.type === 'acl.token.set') {
-    const { row, policies } = formerRow(given.token, digest)
-    return [...policies.map(made), { ...given, token: row }]
-  }
-  if (given.type !== 'acl.role.set') return [given]
-  const { row, policies } = formerRow(given.role, digest)
-  return [...policies.map(made), { ...given, role: row }]
 }
 
 function tokenOf(fields: JsonFields, digest: Digest): AclTokenDefinition {

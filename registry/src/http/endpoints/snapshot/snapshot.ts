@@ -2,12 +2,10 @@
 
 import type { AgentApi, StatePart, StateSource } from '../../../agent/agent-api.ts'
 import { BadRequest, Refused } from '../../../errors.ts'
-import { type FormatVersion, firstFormat, newerApiFormat } from '../../../format-versions.ts'
 import type { Compression } from '../../../io/io.ts'
 import type { Index, Millis } from '../../../model.ts'
 import { agentKeysPrefix } from '../../../notifications/notification-state.ts'
-import { aclFormat } from '../../../store/acl/acl-commands.ts'
-import { type Command, decodeCommand, encodeCommand, requiredFormat } from '../../../store/command.ts'
+import { type Command, decodeCommand, encodeCommand } from '../../../store/command.ts'
 import type { StoreView } from '../../../store/view.ts'
 import { bodyChunks, readBody } from '../../body.ts'
 import { forwardRequest } from '../../datacenter-forwarding.ts'
@@ -16,7 +14,6 @@ import { needs } from '../../permissions.ts'
 import { empty, type HttpResponse, text } from '../../response.ts'
 import { expectLocalDatacenter, freshView, indexHeaders, parseReadOptions } from '../../store-reads.ts'
 import { warnOfNoEffect } from '../mesh/config-entries.ts'
-import { formerAclRows } from './acl-records.ts'
 import { readArchive, writeArchive } from './archive.ts'
 import { StateReader, statePieces } from './state-records.ts'
 
@@ -100,9 +97,8 @@ export async function checkArchive(
 }
 
 function restore(call: EndpointCall): Promise<HttpResponse> {
-  const { identity, view, snapshots } = call.api
-  const target = { datacenter: identity.datacenter, level: async () => view.level }
-  return restoreArchive(call, target, (read) => snapshots.restore(read))
+  const { identity, snapshots } = call.api
+  return restoreArchive(call, identity.datacenter, (read) => snapshots.restore(read))
 }
 
 /**
@@ -111,25 +107,13 @@ function restore(call: EndpointCall): Promise<HttpResponse> {
  */
 function restoreElsewhere(call: EndpointCall, datacenter: string): Promise<HttpResponse> {
   const write = async (command: Command) => {
-    // Every level reads the encoding of the first.
     const part = { datacenter, path: '/v1/snapshot/part', body: encodeCommand(command) }
     const { status, body } = await forwardRequest(call, part)
     const text = Buffer.from(body).toString()
     if (status !== 200) throw new Refused(`datacenter ${datacenter} rejected part of the snapshot: ${status} ${text}`)
     return { index: Number(text) }
   }
-  const target = { datacenter, level: () => formatOf(call, datacenter) }
-  return restoreArchive(call, target, (read) => call.api.snapshots.restore(read, write))
-}
-
-/** The level of another datacenter. Agents of the first build do not tell it. */
-async function formatOf(call: EndpointCall, datacenter: string): Promise<FormatVersion> {
-  const { status, body } = await forwardRequest(call, { datacenter, method: 'GET', path: '/v1/rollcall/levels' })
-  if (status === 404) return firstFormat
-  const text = Buffer.from(body).toString()
-  if (status !== 200)
-    throw new Refused(`could not get the data format level of datacenter ${datacenter}: ${status} ${text}`)
-  return (JSON.parse(text) as { Level: FormatVersion }).Level
+  return restoreArchive(call, datacenter, (read) => call.api.snapshots.restore(read, write))
 }
 
 /** Size limit of a forwarded part, which must fit in a frame. */
@@ -144,14 +128,9 @@ async function applyPart(call: EndpointCall): Promise<HttpResponse> {
   return text(200, String((await call.api.write(command)).index))
 }
 
-interface RestoreTarget {
-  datacenter: string
-  level(): Promise<FormatVersion>
-}
-
 async function restoreArchive(
   call: EndpointCall,
-  target: RestoreTarget,
+  datacenter: string,
   put: (give: StateSource) => Promise<Index>,
 ): Promise<HttpResponse> {
   const { compression: packing } = call.services
@@ -159,23 +138,13 @@ async function restoreArchive(
   const kept = await call.api.snapshots.spool(bodyChunks(call.request))
   try {
     const read = (take: (part: StatePart) => Promise<void>) =>
-      readState(kept.read(), packing, new StateReader(target.datacenter, call.api.acl.digest), take)
-    const newer: [type: string, needed: FormatVersion][] = []
+      readState(kept.read(), packing, new StateReader(datacenter, call.api.acl.digest), take)
+    let hasConfigEntries = false
     // Verify the whole archive before any of it is used.
     const { meta, leftOut } = await read(async ({ rows }) => {
-      for (const row of rows) if (requiredFormat(row) > firstFormat) newer.push([row.type, requiredFormat(row)])
-      for (const row of rows) {
-        const service = row.type === 'catalog.register' ? row.service : undefined
-        if (service?.ports ?? service?.socketPath ?? service?.locality) newer.push([row.type, newerApiFormat])
-      }
+      hasConfigEntries ||= rows.some(({ type }) => type === 'config.set')
     })
-    const level = newer.length > 0 ? await target.level() : firstFormat
-    for (const [type] of newer.filter(([, needed]) => needed > level)) {
-      const isKept = level >= aclFormat && (type === 'acl.token.set' || type === 'acl.role.set')
-      const what = isKept ? newerAclText : (settingText[type] ?? 'tokens, policies and roles')
-      leftOut.set(what, (leftOut.get(what) ?? 0) + 1)
-    }
-    if (newer.some(([type, needed]) => type === 'config.set' && needed <= level)) call.once(warnOfNoEffect)
+    if (hasConfigEntries) call.once(warnOfNoEffect)
     for (const [what, count] of leftOut) {
       call.services.log('warn', 'consul', `skipped snapshot data that this cluster does not support: ${what}`, {
         count,
@@ -184,9 +153,7 @@ async function restoreArchive(
     const index = await put((take) =>
       read(({ rows, pairs }) =>
         take({
-          rows: (level < newerApiFormat ? rows.flatMap((row) => formerAclRows(row, call.api.acl.digest)) : rows).filter(
-            (row) => requiredFormat(row) <= level,
-          ),
+          rows,
           // Leaves out the agents' own keys, or agents would report the problems of that time.
           pairs: pairs.filter(([key]) => !key.startsWith(agentKeysPrefix)),
         }),
@@ -236,15 +203,4 @@ async function bodyOf(pieces: AsyncIterable<Uint8Array>): Promise<Pick<HttpRespo
     { highWaterMark: 0 },
   )
   return { body: '', stream }
-}
-
-const newerAclText = 'token names, token auth methods or templated policies (replaced with ordinary policies)'
-
-const settingText: Readonly<Record<string, string>> = {
-  'acl.method.set': 'auth methods',
-  'acl.rule.set': 'binding rules',
-  'catalog.register': 'Ports, SocketPath or Locality of services',
-  'naming.set': 'project-based container names',
-  'config.set': 'configuration entries and intentions',
-  'defaultChecks.set': 'default checks for containers',
 }

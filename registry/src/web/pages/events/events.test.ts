@@ -129,12 +129,4 @@ describe('the page Events', () => {
     assert.equal(third.earlier, undefined)
     assert.ok((await page(second.later ?? '')).hosts.includes(first.hosts.at(-1) ?? ''))
   })
-
-  it('says below the level of events what the cluster waits for', async () => {
-    const reader = new PageReader()
-    const history = { deployments: () => [], parseHistory: () => [].values() }
-    const view = { level: 2, clusterEvents: () => ({ index: 1, value: [] }), ...history }
-    Object.defineProperty(reader.api, 'view', { value: view })
-    matchSnapshot((await reader.open('events')).heading)
-  })
 })

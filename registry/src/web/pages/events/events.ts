@@ -3,7 +3,6 @@
 import { eventSentence, type TokenLink } from '../../../diagnosis/event-sentence.ts'
 import { time } from '../../../diagnosis/phrase.ts'
 import { count } from '../../../lib/counts.ts'
-import { eventsFormat } from '../../../store/cluster-events.ts'
 import { eventLog, eventLogTopics, type LoggedEvent } from '../../../store/event-log.ts'
 import { type Content, type Html, html } from '../../html.ts'
 import type { Page, PageContext, PageDefinition } from '../../page.ts'
@@ -46,7 +45,7 @@ async function events({
   return {
     title: 'Events',
     content: html`${selection.at === undefined ? latestHeadline(about, selection) : momentHeadline(about, selection.at)}
-${log.length === 0 ? nothingYet(view.level) : [eventFilters(selection, log, zone), list(found, selection, { zone, tokenLink: tokenLinks({ access, view }) }), footer(log, selection, api.acl.enabled)]}`,
+${log.length === 0 ? nothingYet : [eventFilters(selection, log, zone), list(found, selection, { zone, tokenLink: tokenLinks({ access, view }) }), footer(log, selection, api.acl.enabled)]}`,
     topics: eventLogTopics,
   }
 }
@@ -78,11 +77,7 @@ function momentHeadline(about: readonly LoggedEvent[], at: number): Html {
   return html`<h1>Events around ${time(at)}</h1><p class="sub">${answer}</p>`
 }
 
-function nothingYet(level: number): Html {
-  if (level >= eventsFormat)
-    return html`<p>Host failures, service registrations and health check changes will appear here, with their causes.</p>`
-  return html`<p>Recording events requires data format level ${eventsFormat}, but the cluster is at level ${level}. <a href="cluster">View versions</a></p>`
-}
+const nothingYet = html`<p>Host failures, service registrations and health check changes will appear here, with their causes.</p>`
 
 function list(
   found: readonly LoggedEvent[],

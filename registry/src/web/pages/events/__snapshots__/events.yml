@@ -115,5 +115,3 @@ the page Events shows failures, a service or host, a kind and a period, and the 
     - Event log
     - 4 events since 1970-01-01 00:00:00 UTC. The latest 10,000 are kept. Download the matching events as JSON
     - "To list the matching events, run this on any host: registry events '-service=it'\\''s'"
-the page Events says below the level of events what the cluster waits for:
-  - No events yet
