@@ -24,8 +24,6 @@ export interface RaftIndexes {
   createIndex: Index
   modifyIndex: Index
 }
-/** The name of this type in release 0.1.0. */
-export type { RaftIndexes as Stamps }
 
 /** Names the address and port of a service in the private network of all hosts, among its tagged addresses. */
 export const privateNetworkTag = 'rollcall'

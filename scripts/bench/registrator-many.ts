@@ -10,7 +10,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { parseArgs } from 'node:util'
-import { connect } from 'registry/connection'
+import { connect } from 'registry/connect'
 import { ManyContainersDouble } from '../../registrator/test/many-containers-double.ts'
 import { until } from '../../test/until.ts'
 import { registratorOfImage } from './registrator-image.ts'
@@ -32,7 +32,7 @@ const [containers, burst, idle, cycles] = [asked.containers, asked.burst, asked.
 const root = join(import.meta.dirname, '../..')
 const folder = mkdtempSync(join(tmpdir(), 'rollcall-many-'))
 const address = '127.0.81.1'
-const client = connect(new Map([['http-addr', `${address}:8500`]]), {})
+const client = connect({ address: `${address}:8500` }, {})
 const docker = new ManyContainersDouble()
 const range = (count: number, first = 0) => Array.from({ length: count }, (_, at) => first + at)
 /** Times of the registrator's log messages, by `register c5` or `deregister c5`. */

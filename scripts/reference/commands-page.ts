@@ -1,7 +1,7 @@
 /** The page docs/reference/commands.md: all commands, by the topics of `registry -help`. */
 import { type CommandEntry, commandTable } from '../../registry/src/cli/command-table.ts'
 import { commandsIn } from '../../registry/src/cli/help.ts'
-import { connectionFlags } from '../../registry/src/client/node/agent-connection.ts'
+import { connectionFlags } from '../../registry/src/client/node/connection-flags.ts'
 import type { Flag } from '../../registry/src/formats/flags.ts'
 import { paragraphs, sortedFlags, typedFlag } from './documented-commands.ts'
 import { anchor, plain, table } from './markdown.ts'

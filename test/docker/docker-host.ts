@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Client } from 'registry/client'
-import { connect } from 'registry/connection'
+import { connect } from 'registry/connect'
 import { DockerDaemon, type RunningProcess, Switch, stopProcess, untilServes } from './docker-daemon.ts'
 
 export class DockerHost {
@@ -20,7 +20,7 @@ export class DockerHost {
     this.name = name
     this.engine = new DockerDaemon(`${set}-${name}`, address)
     this.#socket = join(this.engine.folder, 'run', 'http.sock')
-    this.client = connect(new Map([['http-addr', `unix://${this.#socket}`]]), {}, 3_000)
+    this.client = connect({ address: `unix://${this.#socket}`, timeout: 3_000 }, {})
     const company = [`-bootstrap-expect=${peers.length}`, ...peers.map((peer) => `-retry-join=${peer}`)]
     const place = [`-node=${name}`, `-bind=${address}`, `-data-dir=${join(this.engine.folder, 'agent')}`]
     this.#agentArgs = ['agent', '-server', ...place, ...company, '-retry-interval=1s']

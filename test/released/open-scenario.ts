@@ -1,5 +1,5 @@
 /** An agent without access control: commands, Rollcall's own routes, the library, and the Consul routes that `conversation.ts` lacks. */
-import { connect as connectByFlags } from 'registry/connection'
+import { connect as connectWith } from 'registry/connect'
 import { resourceSample } from '../../registry/test/resource-samples.ts'
 import { tunnelHost, wireGuardKey } from '../../registry/test/store/network-samples.ts'
 import { blog } from '../../registry/test/web/sample-projects.ts'
@@ -139,13 +139,13 @@ const library: Step[] = [
       const states = watch((query) => client.kv.get('app/color', query))
       const { value: watched } = await states.next()
       await states.return()
-      const byFlags = connectByFlags(new Map([['http-addr', address]]), {}, 60_000)
-      const byVariable = connectByFlags(new Map(), { CONSUL_HTTP_ADDR: address })
+      const byOption = connectWith({ address, timeout: 60_000 }, {})
+      const byVariable = connectWith({}, { CONSUL_HTTP_ADDR: address })
       const refused = await (async () => connect({ address: 'ftp://host' }))().catch((error: unknown) => error)
       return {
         watched,
         fencingToken: typeof held.fencingToken,
-        texts: await Promise.all([client, byFlags, byVariable].map(({ kv }) => kv.text('app/color'))).then(String),
+        texts: await Promise.all([client, byOption, byVariable].map(({ kv }) => kv.text('app/color'))).then(String),
         throwsInvalidConnection: refused instanceof InvalidConnection,
       }
     },

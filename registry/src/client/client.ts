@@ -76,8 +76,6 @@ import {
 
 export * from '../api/shapes.ts'
 export { isUnsafeInPath } from './path.ts'
-/** The names that these types had in release 0.1.0. */
-export type { ApiResponse as Response, FetchResponse as FetchAnswer } from './request.ts'
 export {
   type ApiResponse,
   type ClientOptions,

@@ -32,7 +32,7 @@ describe('services and checks in configuration files', () => {
     assert.deepEqual([db?.socketPath, db?.locality], ['/run/db.sock', { region: 'eu', zone: 'eu-1' }])
   })
 
-  it('start with a warning where the API refuses what released builds accepted', () => {
+  it('start with a warning where the API refuses what an agent can run with', () => {
     const { services, checks, warnings } = readHcl(`
       service = { name = "web", ports = [{ name = "a", port = 80 }, { name = "b", port = 81 }] }
       check = { name = "c", ttl = "1h", failures_before_warning = 2 }`)

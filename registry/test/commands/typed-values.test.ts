@@ -13,8 +13,8 @@ import { register } from '../../src/cli/commands/services-register.ts'
 import { rulesGiven } from '../../src/cli/commands/shared/acl-rules-flags.ts'
 import { openSnapshot } from '../../src/cli/commands/shared/snapshot-file.ts'
 import { judgeAddresses } from '../../src/cli/doctor/services-check.ts'
-import { agentAddress } from '../../src/client/node/agent-connection.ts'
 import { tokenOrigin, tokenSource } from '../../src/client/node/agent-credentials.ts'
+import { agentAddress } from '../../src/client/node/connect.ts'
 import { agentPath } from '../../src/client/path.ts'
 import { instanceReasons } from '../../src/dns/explain/instance-reasons.ts'
 import { questionFrom } from '../../src/dns/explain/question.ts'
@@ -129,7 +129,7 @@ describe('values as people type them', () => {
 
   it('the address of the agent may have blanks, capitals, or be that of the web page', () => {
     for (const address of ['a:8500 \r', '"a:8500"', 'HTTP://a:8500', 'http://a:8500/ui/', 'a:8500/ui/services?q=b']) {
-      assert.equal(agentAddress(new Map(), { CONSUL_HTTP_ADDR: address }).base, 'http://a:8500', address)
+      assert.equal(agentAddress({}, { CONSUL_HTTP_ADDR: address }).base, 'http://a:8500', address)
     }
   })
 

@@ -8,7 +8,7 @@ import { spawnSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { AgentServiceShape, CheckShape } from 'registry/client'
-import { connect } from 'registry/connection'
+import { connect } from 'registry/connect'
 import { defaultCheckId, notAnsweredYetOutput } from 'registry/container-marks'
 import { certificates } from '../../../registrator/test/daemon-double.ts'
 import { traefikConfiguration } from '../../../registrator/test/traefik-double.ts'
@@ -19,13 +19,7 @@ import { linesMentioning } from '../matching-lines.ts'
 
 const engine = new DockerDaemon('registrator', address, 'newest')
 const httpSocket = join(engine.folder, 'run', 'http.sock')
-const client = connect(
-  new Map([
-    ['http-addr', `unix://${httpSocket}`],
-    ['token', 'root'],
-  ]),
-  {},
-)
+const client = connect({ address: `unix://${httpSocket}`, token: 'root' }, {})
 const docker = (...words: string[]) => engine.docker(...words)
 /** Runs a container that publishes port 80 at `port`, with further options. */
 const run = (name: string, port: number, ...words: string[]) =>

@@ -6,7 +6,6 @@ import type * as now34 from 'registry/backup-reports'
 import type * as now1 from 'registry/certificate-authority'
 import type * as now2 from 'registry/client'
 import type * as now3 from 'registry/connect'
-import type * as now4 from 'registry/connection'
 import type * as now5 from 'registry/container-logs'
 import type * as now6 from 'registry/container-marks'
 import type * as now7 from 'registry/container-reports'
@@ -94,7 +93,6 @@ import type * as was57 from './declarations/registry/src/api/versions.js'
 import type * as was58 from './declarations/registry/src/api/witnesses.js'
 import type * as was1 from './declarations/registry/src/certificates/certificate-authority.js'
 import type * as was2 from './declarations/registry/src/client/client.js'
-import type * as was4 from './declarations/registry/src/client/node/agent-connection.js'
 import type * as was3 from './declarations/registry/src/client/node/connect.js'
 import type * as was56 from './declarations/registry/src/client/node/user-file.js'
 import type * as was10 from './declarations/registry/src/formats/dns/codec.js'
@@ -249,7 +247,6 @@ export type {
   DefaultChecksShape as DefaultChecksShape2,
   EventShape as EventShape2,
   Fetch as Fetch2,
-  FetchAnswer as FetchAnswer2,
   FetchInit as FetchInit2,
   FetchResponse as FetchResponse2,
   HostStatusShape as HostStatusShape2,
@@ -281,7 +278,6 @@ export type {
   RaftConfigurationShape as RaftConfigurationShape2,
   ReadOptions as ReadOptions2,
   ReadResult as ReadResult2,
-  Response as Response2,
   SecurityShape as SecurityShape2,
   SelfShape as SelfShape2,
   ServiceEntryShape as ServiceEntryShape2,
@@ -311,17 +307,6 @@ export type Values3 = [
   NothingLost<Unusable<typeof was3.connect, typeof now3.connect, 'connect'>>,
   NothingLost<Unusable<typeof was3.hostWithoutPort, typeof now3.hostWithoutPort, 'hostWithoutPort'>>,
   NothingLost<Unusable<typeof was3.tokenSource, typeof now3.tokenSource, 'tokenSource'>>,
-]
-export type { Environment as Environment4 } from 'registry/connection'
-export type Values4 = [
-  NothingLost<Unusable<typeof was4.agentAddress, typeof now4.agentAddress, 'agentAddress'>>,
-  NothingLost<Unusable<typeof was4.asProgram, typeof now4.asProgram, 'asProgram'>>,
-  NothingLost<Unusable<typeof was4.connect, typeof now4.connect, 'connect'>>,
-  NothingLost<Unusable<typeof was4.connectionFlags, typeof now4.connectionFlags, 'connectionFlags'>>,
-  NothingLost<Unusable<typeof was4.datacenterFlag, typeof now4.datacenterFlag, 'datacenterFlag'>>,
-  NothingLost<Unusable<typeof was4.hostWithoutPort, typeof now4.hostWithoutPort, 'hostWithoutPort'>>,
-  NothingLost<Unusable<typeof was4.idleStaleFlag, typeof now4.idleStaleFlag, 'idleStaleFlag'>>,
-  NothingLost<Unusable<typeof was4.staleFlag, typeof now4.staleFlag, 'staleFlag'>>,
 ]
 export type { LogEntry as LogEntry5, LogMessage as LogMessage5, LogSource as LogSource5 } from 'registry/container-logs'
 export type Values5 = [
@@ -503,7 +488,6 @@ export type {
   SessionBehavior as SessionBehavior19,
   SessionDefinition as SessionDefinition19,
   SessionId as SessionId19,
-  Stamps as Stamps19,
   Term as Term19,
   UserEvent as UserEvent19,
   Weights as Weights19,

@@ -15,8 +15,9 @@ import {
   issueCertificate,
   newPrivateKey,
 } from '../../certificates/certificate-authority.ts'
-import { agentAddress, connect } from './agent-connection.ts'
+import { agentAddress, connect } from './connect.ts'
 import type { Environment } from './connect-options.ts'
+import { readConnectOptions } from './connection-flags.ts'
 
 const day = 86_400_000
 
@@ -50,8 +51,10 @@ describe('a connection by TLS', () => {
     writeFileSync(path('new'), text)
     renameSync(path('new'), path(name))
   }
-  const client = (address: string, given: Record<string, string> = {}, environment: Environment = {}) =>
-    connect(new Map(Object.entries({ 'http-addr': `https://${address}`, ...given })), environment)
+  const client = (address: string, given: Record<string, string> = {}, environment: Environment = {}) => {
+    const flags = Object.entries({ 'http-addr': `https://${address}`, ...given })
+    return connect(readConnectOptions(flags.map(([name, value]) => ({ name, value }))), environment)
+  }
   const ask = async (...words: Parameters<typeof client>) => (await client(...words).status.leader()).value
 
   let open = ''
@@ -152,7 +155,8 @@ describe('a connection by TLS', () => {
     const lines: string[] = []
     const { error } = console
     console.error = (line: string) => lines.push(line)
-    const [given, environment] = [new Map([['http-addr', 'agent:8500']]), { CONSUL_HTTP_SSL: 'yes' }]
+    const given = { address: 'agent:8500' }
+    const environment = { CONSUL_HTTP_SSL: 'yes' }
     try {
       connect(given, environment)
     } finally {

@@ -1,4 +1,4 @@
-services and checks in configuration files start with a warning where the API refuses what released builds accepted:
+services and checks in configuration files start with a warning where the API refuses what an agent can run with:
   - - "web.hcl: check (\"c\"): Invalid check: FailuresBeforeWarning can't be higher than FailuresBeforeCritical"
     - 'web.hcl: service ("web"): Invalid Ports: exactly one port must be marked as Default, received a:80, b:81'
 services and checks in configuration files are registered without their mesh, and a proxy is left out with its checks:

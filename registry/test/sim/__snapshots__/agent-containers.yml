@@ -2,6 +2,6 @@ the naming of containers is by project in a new cluster, which tells registrator
   - - app-web is shared by 2 applications
     - Two applications claim the name app-web
     - db resolves to containers from several projects on s3
-the naming of containers stays by image over an upgrade until somebody says so, and names the programs that ask for former names:
+the naming of containers changes from images to both, and names the programs that ask for former names:
   - "Applications still query old service names: postgres"
   - "Applications still query old service names: postgres"

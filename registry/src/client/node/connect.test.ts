@@ -8,7 +8,9 @@ import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { assertMentions, mentioning } from '../../../../test/mentions.ts'
 import { matchSnapshot } from '../../../../test/snapshot.ts'
-import { connect, type Environment } from './agent-connection.ts'
+import { connect } from './connect.ts'
+import type { Environment } from './connect-options.ts'
+import { readConnectOptions } from './connection-flags.ts'
 
 describe('the connection of a command', () => {
   const folder = mkdtempSync(join(tmpdir(), 'rollcall-cli-'))
@@ -29,7 +31,7 @@ describe('the connection of a command', () => {
   })
 
   const client = (given: Record<string, string>, environment: Environment = {}) =>
-    connect(new Map(Object.entries(given)), environment)
+    connect(readConnectOptions(Object.entries(given).map(([name, value]) => ({ name, value }))), environment)
   const last = () => asked.at(-1)!
 
   it('goes where a flag says, or else the environment, with or without a scheme', async () => {
