@@ -150,7 +150,7 @@ describe('scenarios of whole agents', () => {
   })
 
   it('a server that lost its disk and its address does not remain a voter', async () => {
-    const { world, agents, until, votes, follower, leader } = await cluster(4)
+    const { world, agents, until, votes, follower, leader } = await cluster(2)
     const former = agents.station(follower).id
     agents.down(follower, true)
     world.nodes.get(follower)!.disk.wipe()
