@@ -4,7 +4,7 @@ import { messageOf } from '../../model/errors.ts'
 import { backlogInterval } from '../../model/failover/round-schedule.ts'
 import type { FailoverContext } from '../context.ts'
 
-export interface Pace {
+interface Pace {
   /** The least time between the beginnings of two attempts. */
   interval: Millis
   /** Replaces `interval` after a failure. */
