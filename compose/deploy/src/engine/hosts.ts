@@ -94,9 +94,7 @@ export class Hosts {
   }
 
   #ping(host: Host): Promise<void> {
-    const ping = this.#pings.get(host) ?? this.#sendPing(host).finally(() => this.#pings.delete(host))
-    this.#pings.set(host, ping)
-    return ping
+    return this.#pings.getOrInsertComputed(host, () => this.#sendPing(host).finally(() => this.#pings.delete(host)))
   }
 
   async #sendPing(host: Host): Promise<void> {

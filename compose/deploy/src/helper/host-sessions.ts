@@ -10,9 +10,7 @@ export class HostSessions<Client extends { close(): Promise<void> }, Args extend
   }
 
   of(host: Host, ...args: Args): Client {
-    const client = this.#clients.get(host) ?? this.#open(host, ...args)
-    this.#clients.set(host, client)
-    return client
+    return this.#clients.getOrInsertComputed(host, () => this.#open(host, ...args))
   }
 
   /** Never fails. */

@@ -15,10 +15,8 @@ export async function addLogRotation(
   { HostConfig }: ContainerRequest,
 ): Promise<void> {
   if (HostConfig.LogConfig?.Type || hasLogOptions(HostConfig)) return
-  const known = daemonDefaults.get(deployment) ?? new Map<Host, Promise<boolean>>()
-  const isUnlimited = known.get(host) ?? hasDefaultLogging(host)
-  daemonDefaults.set(deployment, known.set(host, isUnlimited))
-  if (await isUnlimited)
+  const known = daemonDefaults.getOrInsert(deployment, new Map())
+  if (await known.getOrInsertComputed(host, hasDefaultLogging))
     HostConfig.LogConfig = { Type: unlimitedDriver, Config: { 'max-size': '10m', 'max-file': '3' } }
 }
 

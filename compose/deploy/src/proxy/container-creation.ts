@@ -179,14 +179,14 @@ function provideImages(
 ): Promise<string> {
   const platform = new URLSearchParams(splitPath(path).query).get('platform') ?? ''
   const project = deployment.state.name
-  const provisions = imageProvisions.get(deployment) ?? new Map<string, Promise<ProvidedImage>>()
-  imageProvisions.set(deployment, provisions)
+  const provisions = imageProvisions.getOrInsert(deployment, new Map())
   return redirectImages(request, async (name, target) => {
     const hosts = project === '' ? [] : [host.name, ...(announcement ? plannedHosts(announcement, name) : [])]
     const ownPlatform = target === '' ? platform : ''
     const key = [host.name, name, ownPlatform, images.versions.assignmentCount].join(' ')
-    const provision = provisions.get(key) ?? images.provide(host, name, { project, hosts }, ownPlatform)
-    provisions.set(key, provision)
+    const provision = provisions.getOrInsertComputed(key, () =>
+      images.provide(host, name, { project, hosts }, ownPlatform),
+    )
     provision.catch(() => provisions.delete(key))
     return [name, await provision]
   })

@@ -96,9 +96,9 @@ const settledNames = new WeakMap<ProxyContext, Set<string>>()
 
 /** Returns false if the name was settled before. */
 function settle(context: ProxyContext, name: string): boolean {
-  const names = settledNames.get(context) ?? new Set()
+  const names = settledNames.getOrInsert(context, new Set())
   const { size } = names
-  settledNames.set(context, names.add(parseImageName(name).reference))
+  names.add(parseImageName(name).reference)
   return names.size > size
 }
 

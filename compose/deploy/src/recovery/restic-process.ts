@@ -88,8 +88,7 @@ export function startRestic(repository: Repository, args: readonly string[], opt
     if (trace.length > 0 || crashStart.test(line)) {
       if (trace.length < traceLineCountMax && line.trim() !== '') trace.push(shownText(line.trim()))
     } else if (failure !== undefined) {
-      const since = firstFailures.get(request) ?? performance.now()
-      firstFailures.set(request, since)
+      const since = firstFailures.getOrInsert(request, performance.now())
       if (diskFull.test(failure) || performance.now() - since >= patience.retries) giveUp(failureOf(title, failure))
     } else if (recovered !== undefined) firstFailures.delete(recovered)
     // restic would exit with status 0, and a prune would then write a second copy of the data that it cannot delete.

@@ -37,9 +37,7 @@ export class SshConnections {
   /** @param jump empty, a destination, or a chain as in ProxyJump */
   to(destination: string, jump: string): SshConnection {
     const key = `${destination} ${jump}`
-    const connection = this.#connections.get(key) ?? new SshConnection({ destination, jump }, this)
-    this.#connections.set(key, connection)
-    return connection
+    return this.#connections.getOrInsertComputed(key, () => new SshConnection({ destination, jump }, this))
   }
 
   close(): void {

@@ -31,15 +31,11 @@ export async function warnOfMirrors(resources: Resources, host: string): Promise
 /** @returns a clause about each mirror of the host's data that is newer than the backups, by project */
 async function newerMirrorsOf(resources: Resources, host: string): Promise<Map<string, string>> {
   const mirrors = new Map<string, string>()
-  const recovery = new RecoveryHosts(resources)
-  try {
-    for (const [name, record] of await resources.records.projects()) {
-      if (record.failovers?.[dataUnit]?.owner !== host) continue
-      const mirror = await describeNewerMirror(resources, recovery, { name, record })
-      if (mirror !== undefined) mirrors.set(name, mirror)
-    }
-  } finally {
-    await recovery.close()
+  await using recovery = new RecoveryHosts(resources)
+  for (const [name, record] of await resources.records.projects()) {
+    if (record.failovers?.[dataUnit]?.owner !== host) continue
+    const mirror = await describeNewerMirror(resources, recovery, { name, record })
+    if (mirror !== undefined) mirrors.set(name, mirror)
   }
   return mirrors
 }

@@ -35,8 +35,8 @@ export async function backup(
   }
   if (!Object.hasOwn(actions, action))
     throw new UsageError(`backup requires now, ls, rm, password or target${action && `, and received "${action}"`}`)
-  const recovery = new RecoveryHosts(resources)
-  return actions[action as keyof typeof actions](resources, recovery, args).finally(() => recovery.close())
+  await using recovery = new RecoveryHosts(resources)
+  return await actions[action as keyof typeof actions](resources, recovery, args)
 }
 
 /** Exits with status 1 unless each target has received the backup of each service. */

@@ -42,7 +42,7 @@ export function parseComposeArguments(args: readonly string[]): ComposeArguments
   const rest = [...args]
   const add = (name: string, attached: string | undefined): void => {
     const value = attached ?? (optionsWithValue.has(name) ? (rest.shift() ?? '') : 'true')
-    parsed.options.set(name, [...(parsed.options.get(name) ?? []), value])
+    parsed.options.getOrInsert(name, []).push(value)
     if (projectOptionNames.includes(name)) parsed.projectOptions.push(`--${name}=${value}`)
   }
   for (let word = rest.shift(); word !== undefined; word = rest.shift()) {

@@ -112,7 +112,7 @@ async function untilEnded(resources: Resources, name: JobName, id: string | unde
 
 /** @returns 1 if a host could not be asked */
 async function printRuns(resources: Resources, name: JobName, runs: readonly JobRun[]): Promise<number> {
-  const recovery = new RecoveryHosts(resources)
+  await using recovery = new RecoveryHosts(resources)
   const failures = new Set<string>()
   for (const { id, host, startedAt, endedAt, result, reason } of runs) {
     const duration =
@@ -125,7 +125,6 @@ async function printRuns(resources: Resources, name: JobName, runs: readonly Job
       failures.add(`Error: cannot read the output on ${host}: ${messageOf(error)}`)
     }
   }
-  await recovery.close()
   for (const failure of failures) resources.log(failure)
   return Number(failures.size > 0)
 }

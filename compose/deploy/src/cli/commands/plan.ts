@@ -134,7 +134,7 @@ export async function previewProject(resources: Resources, local: LocalProject):
   const selected = <T>(all: Record<string, T>): Record<string, T> =>
     Object.fromEntries(Object.entries(all).filter(([name]) => local.services.includes(name)))
   const usedHosts = Object.values(selected(services)).flatMap(({ replicas }) => Object.values(replicas))
-  const recovery = new RecoveryHosts(resources)
+  await using recovery = new RecoveryHosts(resources)
   const standbys = await plannedStandbys(resources, recovery, { planner, state }, local, local.services, services)
   const modes = modeChanges(state, local, { services: local.services, phase: 'deployed' })
   const dataWarnings = [
@@ -145,7 +145,7 @@ export async function previewProject(resources: Resources, local: LocalProject):
   const errors = [
     ...unsupportedKeys({ ...local.project, services: selected(local.project.services) }),
     ...dataSettingsOf(local.project, local.directory).faults,
-    ...(await backupObstacles(resources, recovery, local, selected(services)).finally(() => recovery.close())),
+    ...(await backupObstacles(resources, recovery, local, selected(services))),
     ...obstaclesIn(standbys),
     ...conflicts
       .filter((conflict) => conflict.services.some((name) => local.services.includes(name)))

@@ -52,22 +52,18 @@ function scopeOf(flags: ReadonlySet<string>): Scope {
 
 async function knownProjects(resources: Resources): Promise<string[]> {
   const { hosts, records, registry, log } = resources
-  const recovery = new RecoveryHosts(resources)
-  try {
-    const capable = await recovery.capable()
-    for (const host of hosts.all.filter((each) => !capable.includes(each))) {
-      if (hosts.failureOf(host)) throw unreachableHost(host.name)
-      log(`Warning: ${host.name} lacks the private network, so its old data is not listed.`)
-    }
-    const entries = [...(await new ImageRecords(registry).list()).values()].flatMap(({ projects }) => projects)
-    return union(
-      [...(await records.projects()).keys()],
-      entries.flatMap(({ name, isAdopted }) => (isAdopted ? name : [])),
-      ...(await Promise.all(capable.map((host) => recovery.call(host, 'projectsWithLeftovers')))),
-    ).sort()
-  } finally {
-    await recovery.close()
+  await using recovery = new RecoveryHosts(resources)
+  const capable = await recovery.capable()
+  for (const host of hosts.all.filter((each) => !capable.includes(each))) {
+    if (hosts.failureOf(host)) throw unreachableHost(host.name)
+    log(`Warning: ${host.name} lacks the private network, so its old data is not listed.`)
   }
+  const entries = [...(await new ImageRecords(registry).list()).values()].flatMap(({ projects }) => projects)
+  return union(
+    [...(await records.projects()).keys()],
+    entries.flatMap(({ name, isAdopted }) => (isAdopted ? name : [])),
+    ...(await Promise.all(capable.map((host) => recovery.call(host, 'projectsWithLeftovers')))),
+  ).sort()
 }
 
 async function findItems(

@@ -63,9 +63,7 @@ export class Tree {
   }
 
   hash(path: string): string {
-    const hash = this.#hashes.get(path) ?? hashOf(this.file(path))
-    this.#hashes.set(path, hash)
-    return hash
+    return this.#hashes.getOrInsertComputed(path, () => hashOf(this.file(path)))
   }
 }
 

@@ -47,25 +47,21 @@ export async function removeRepository(
   checkedIds: readonly string[],
 ): Promise<boolean> {
   const { files } = context
-  const lock = await lockRepository(files, set, 'delete')
-  try {
-    const contents = await surveyRepository(context, { kind: 'local' }, set).catch(() => undefined)
-    if (contents === undefined || files.projects().includes(set.project)) return false
-    const checked = new Set(checkedIds)
-    if (contents.ids.some((id) => !checked.has(id))) return false
-    if (foreignReasonOf(contents, requireSettings(context).cluster)) return false
-    const directory = `${files.repositories}/${repositoryNameOf(set)}`
-    // After an interruption, no snapshot lacks its data, and the next `prune` can still open the repository.
-    for (const folder of ['snapshots', 'data'])
-      await removePaths(entriesOf(`${directory}/${folder}`).map((name) => `${directory}/${folder}/${name}`))
-    await removePaths([directory])
-    saveImports(files, set, [])
-    if (dataSetsIn(set.project, entriesOf(files.repositories)).length === 0)
-      files.writeOrRemove(jsonFileIn('retention', set.project), undefined)
-    return true
-  } finally {
-    lock.release()
-  }
+  using _lock = await lockRepository(files, set, 'delete')
+  const contents = await surveyRepository(context, { kind: 'local' }, set).catch(() => undefined)
+  if (contents === undefined || files.projects().includes(set.project)) return false
+  const checked = new Set(checkedIds)
+  if (contents.ids.some((id) => !checked.has(id))) return false
+  if (foreignReasonOf(contents, requireSettings(context).cluster)) return false
+  const directory = `${files.repositories}/${repositoryNameOf(set)}`
+  // After an interruption, no snapshot lacks its data, and the next `prune` can still open the repository.
+  for (const folder of ['snapshots', 'data'])
+    await removePaths(entriesOf(`${directory}/${folder}`).map((name) => `${directory}/${folder}/${name}`))
+  await removePaths([directory])
+  saveImports(files, set, [])
+  if (dataSetsIn(set.project, entriesOf(files.repositories)).length === 0)
+    files.writeOrRemove(jsonFileIn('retention', set.project), undefined)
+  return true
 }
 
 /** An interrupted upload leaves a file with another name. */

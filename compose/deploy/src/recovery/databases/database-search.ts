@@ -21,8 +21,7 @@ const searches = new SerialQueues()
 export async function holdsDatabase({ root }: RecoveryContext, { name, place }: DataItem): Promise<boolean> {
   if (databaseTargets.test(name)) return true
   const top = root + place.path
-  const headers = headersByTop.get(top) ?? new SqliteHeaders()
-  headersByTop.set(top, headers)
+  const headers = headersByTop.getOrInsertComputed(top, () => new SqliteHeaders())
   const search = async (): Promise<boolean> => {
     const excluded = new MountTable(root).networkPointsBelow(place.path).map((point) => root + point)
     const ending = new AbortController()

@@ -49,9 +49,9 @@ const watchInterval: Millis = 500
 export async function importHistory(context: RecoveryContext, request: ImportRequest): Promise<void> {
   const { set, source } = request
   if (!hasLocalRepository(context, set)) await createRepository(context, set, source)
-  const lock = await lockRepository(context.files, set, 'read')
   try {
-    await copyAndVerify(context, request).finally(() => lock.release())
+    using _lock = await lockRepository(context.files, set, 'read')
+    await copyAndVerify(context, request)
   } catch (error) {
     if (error instanceof DiskShortage) await removeUnusedData(context, set).catch(() => {})
     throw error
@@ -170,13 +170,9 @@ async function restoreArrivals(context: RecoveryContext, { set, offer, receivedA
 
 /** The data of a snapshot that did not fit would take the room of the uploads. */
 async function removeUnusedData(context: RecoveryContext, set: DataSet): Promise<void> {
-  const lock = await lockIdleRepository(context.files, set)
+  using lock = await lockIdleRepository(context.files, set)
   const { restic } = context
   const repository = localRepository(context, set)
-  try {
-    // A prune might keep a forged copy of some data. The thinning verifies such a repository first.
-    if (lock && !(await restic.hasDuplicates(repository))) await restic.prune(repository, [])
-  } finally {
-    lock?.release()
-  }
+  // A prune might keep a forged copy of some data. The thinning verifies such a repository first.
+  if (lock && !(await restic.hasDuplicates(repository))) await restic.prune(repository, [])
 }

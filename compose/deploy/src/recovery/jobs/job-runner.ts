@@ -142,8 +142,7 @@ export class JobRunner {
   /** A clock that jumps only ends the wait early. */
   #hasWaited(subject: string, duration: Millis): boolean {
     const now = this.#host.now()
-    const start = this.#waits.get(subject) ?? now
-    this.#waits.set(subject, start)
+    const start = this.#waits.getOrInsert(subject, now)
     return Math.abs(now - start) >= duration
   }
 }

@@ -91,7 +91,7 @@ export class Differences {
   }
 
   #addName(inode: string, path: string): undefined {
-    this.#otherNames.set(inode, (this.#otherNames.get(inode) ?? new Set<string>()).add(path))
+    this.#otherNames.getOrInsert(inode, new Set()).add(path)
     this.memory += overhead + path.length
   }
 

@@ -7,8 +7,7 @@ export function selectionOf(paths: Iterable<string>): Selection {
   const selection = new Map<string, Set<string>>()
   for (const selected of paths)
     for (let path = selected; path !== ''; path = parentOf(path))
-      if (!['', '.', '..'].includes(nameOf(path)))
-        selection.set(parentOf(path), (selection.get(parentOf(path)) ?? new Set<string>()).add(nameOf(path)))
+      if (!['', '.', '..'].includes(nameOf(path))) selection.getOrInsert(parentOf(path), new Set()).add(nameOf(path))
   return selection
 }
 

@@ -45,7 +45,7 @@ async function removeIfIdle(
   ids: readonly string[],
 ): Promise<number | undefined> {
   if (hasLiveLock(repository, (_name, writtenAt) => context.now() - writtenAt)) return undefined
-  const lock = await lockIdleRepository(context.files, set)
+  using lock = await lockIdleRepository(context.files, set)
   if (lock === undefined) return undefined
   try {
     const before = await directorySize(repository.url)
@@ -53,8 +53,6 @@ async function removeIfIdle(
     return Math.max(0, before - (await directorySize(repository.url)))
   } catch (error) {
     return onFailure('locked', () => undefined)(error)
-  } finally {
-    lock.release()
   }
 }
 

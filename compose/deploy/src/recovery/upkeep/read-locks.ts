@@ -16,11 +16,10 @@ export class ReadLocks {
 
   /** Waits for a running deletion. */
   async open(source: BackupSource, set: DataSet): Promise<Repository> {
-    const name = repositoryNameOf(set)
-    if (source.kind === 'local') {
-      if (!this.#locks.has(name)) this.#locks.set(name, lockRepository(this.#context.files, set, 'read'))
-      await this.#locks.get(name)
-    }
+    if (source.kind === 'local')
+      await this.#locks.getOrInsertComputed(repositoryNameOf(set), () =>
+        lockRepository(this.#context.files, set, 'read'),
+      )
     return repositoryAt(this.#context, source, set)
   }
 

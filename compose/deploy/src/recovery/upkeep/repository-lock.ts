@@ -8,11 +8,13 @@ import { closeSync, existsSync, openSync } from 'node:fs'
 import { type DataSet, repositoryNameOf } from '../../model/backups/recovery-plan.ts'
 import type { RecoveryFiles } from '../recovery-files.ts'
 
-export interface RepositoryLock {
+export interface RepositoryLock extends Disposable {
   release(): void
 }
 
 const busyStatus = 75
+
+const lockWith = (release: () => void): RepositoryLock => ({ release, [Symbol.dispose]: release })
 
 /** Waits for the lock. `read` is shared, and `delete` is exclusive. */
 export async function lockRepository(
@@ -30,12 +32,12 @@ export const lockIdleRepository = (files: RecoveryFiles, set: DataSet): Promise<
 /** The lock belongs to the open directory, so it outlasts `flock`, and ends if this process is killed. */
 async function lock(files: RecoveryFiles, set: DataSet, options: string[]): Promise<RepositoryLock | undefined> {
   const directory = `${files.repositories}/${repositoryNameOf(set)}`
-  if (!existsSync(directory)) return { release() {} }
+  if (!existsSync(directory)) return lockWith(() => {})
   const descriptor = openSync(directory, 'r')
   const release = (): void => closeSync(descriptor)
   const child = spawn('flock', [...options, '0'], { stdio: [descriptor, 'ignore', 'inherit'] })
   const [status] = await once(child, 'exit').catch((error) => [error])
-  if (status === 0) return { release }
+  if (status === 0) return lockWith(release)
   release()
   if (status === busyStatus) return undefined
   throw new Error(`cannot lock the repository ${repositoryNameOf(set)}: flock has ended with ${status}`)

@@ -159,11 +159,9 @@ export class Thinning {
   /** @returns false if the repository is busy, and after a failure */
   async #thin(repository: WatchedRepository, request: Request): Promise<boolean> {
     try {
-      const lock = repository.hasUpload() ? undefined : await lockIdleRepository(this.#context.files, repository.set)
+      using lock = repository.hasUpload() ? undefined : await lockIdleRepository(this.#context.files, repository.set)
       if (lock === undefined) return false
-      const isDone = await this.#delete(repository, request)
-        .catch(onFailure('locked', () => false))
-        .finally(() => lock.release())
+      const isDone = await this.#delete(repository, request).catch(onFailure('locked', () => false))
       if (isDone) this.#progressOf(repository).failure = undefined
       return isDone
     } catch (error) {

@@ -9,7 +9,7 @@ import type { RecoveryContext } from '../context.ts'
 import { hasLocalRepository, snapshotsIn } from '../repositories.ts'
 import type { BackupClock } from './backup-clock.ts'
 import { keepForOf } from './project-retention.ts'
-import { lockRepository, type RepositoryLock } from './repository-lock.ts'
+import { lockRepository } from './repository-lock.ts'
 
 /** Downloads from a further target may cost money, so each verification reads only one of this many parts. */
 const verifiedParts = 30
@@ -22,9 +22,8 @@ export async function verifyOnThisHost(
   task: Task,
 ): Promise<boolean> {
   const at = context.now()
-  let lock: RepositoryLock | undefined
   try {
-    lock = await lockRepository(context.files, task, 'read')
+    using _lock = await lockRepository(context.files, task, 'read')
     const exists = hasLocalRepository(context, task)
     // The history has been passed on meanwhile.
     if (!exists && task.kind === 'history') return false
@@ -41,8 +40,6 @@ export async function verifyOnThisHost(
   } catch (error) {
     recordFailure(context, history, task, error)
     return false
-  } finally {
-    lock?.release()
   }
 }
 

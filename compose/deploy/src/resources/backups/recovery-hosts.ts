@@ -118,6 +118,10 @@ export class RecoveryHosts {
     return this.#sessions.close()
   }
 
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close()
+  }
+
   /** The network container shows where Docker's socket is. */
   #findSockets(): Promise<Map<Host, string>> {
     const filters = encodeURIComponent(

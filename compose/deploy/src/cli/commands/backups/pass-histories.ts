@@ -16,26 +16,22 @@ interface Holders {
 /** Call when the hosts have their plans. Prints each outcome. @returns for each history, whether its receiver has it now */
 export async function passHistories(resources: Resources, only: Holders): Promise<boolean[]> {
   const results: boolean[] = []
-  const recovery = new RecoveryHosts(resources)
-  try {
-    for (const [project, { recoveryHosts = {}, backups }] of await resources.records.projects()) {
-      if (!backups || (only.project ?? project) !== project) continue
-      const busyHosts = Object.values(backups).flatMap(({ host, receiver }) => [host, receiver?.name])
-      let hasIdleHost = false
-      for (const host of resources.hosts.all) {
-        if (!(host.name in recoveryHosts) || (only.host ?? host.name) !== host.name) continue
-        const passes = await passFrom(resources, recovery, host, project).catch((error) => {
-          resources.log(`Error: cannot pass on the earlier backups of project ${project}: ${messageOf(error)}`)
-          return [false]
-        })
-        results.push(...passes)
-        hasIdleHost ||= passes.includes(true) && !busyHosts.includes(host.name)
-      }
-      // Removes the plan and the process that a host had only for its histories.
-      if (hasIdleHost) await rewriteBackupPlans(resources, project)
+  await using recovery = new RecoveryHosts(resources)
+  for (const [project, { recoveryHosts = {}, backups }] of await resources.records.projects()) {
+    if (!backups || (only.project ?? project) !== project) continue
+    const busyHosts = Object.values(backups).flatMap(({ host, receiver }) => [host, receiver?.name])
+    let hasIdleHost = false
+    for (const host of resources.hosts.all) {
+      if (!(host.name in recoveryHosts) || (only.host ?? host.name) !== host.name) continue
+      const passes = await passFrom(resources, recovery, host, project).catch((error) => {
+        resources.log(`Error: cannot pass on the earlier backups of project ${project}: ${messageOf(error)}`)
+        return [false]
+      })
+      results.push(...passes)
+      hasIdleHost ||= passes.includes(true) && !busyHosts.includes(host.name)
     }
-  } finally {
-    await recovery.close()
+    // Removes the plan and the process that a host had only for its histories.
+    if (hasIdleHost) await rewriteBackupPlans(resources, project)
   }
   return results
 }
