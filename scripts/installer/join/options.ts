@@ -1,58 +1,82 @@
 /** The arguments of join.sh. */
 import { daemonFile } from '../host/daemon-file.ts'
 import { isRoot } from '../host/files.ts'
+import { parseArguments } from '../lib/arguments.ts'
 import { fail } from '../lib/errors.ts'
 import { isSshTarget, parseTargets } from '../remote/machine.ts'
 
-const switches = {
-  '--secure': 'secure',
-  '--insecure': 'insecure',
-  '--tunnel': 'tunnel',
-  '--yes': 'isConfirmed',
-  '--dry-run': 'isDryRun',
-  '--docker-dns': 'dockerDns',
-  '--hand-out': 'handsOut',
-} as const
-const texts = { '--public-ip': 'publicIp', '--name': 'name', '--servers': 'servers' } as const
-/** An empty value ends the use of these options. */
-const entryOptions = {
-  '--https': 'email',
-  '--floating-ip': 'floatingIp',
-  '--entry-hook': 'hook',
-  '--hook-settings': 'hookSettings',
-  '--dns-challenge': 'dnsProvider',
-  '--dns-credentials': 'dnsCredentials',
-} as const
-
-type Fields<Table extends Record<string, string>, Value> = Partial<Record<Table[keyof Table], Value>>
-
-/** A missing field keeps the setting in compose/.env. */
-export interface JoinOptions
-  extends Fields<typeof switches, boolean>,
-    Fields<typeof texts & typeof entryOptions, string> {
+/** A missing field keeps the setting in compose/.env. An empty `email` or other setting of the entry point ends its use. */
+export interface JoinOptions {
   joinIp: string
   joinToken: string
   targets: string[]
   demos: string[]
-  traefik?: boolean
-  network?: boolean
+  secure?: boolean | undefined
+  insecure?: boolean | undefined
+  tunnel?: boolean | undefined
+  isConfirmed?: boolean | undefined
+  isDryRun?: boolean | undefined
+  dockerDns?: boolean | undefined
+  handsOut?: boolean | undefined
+  publicIp?: string | undefined
+  name?: string | undefined
+  servers?: string | undefined
+  email?: string | undefined
+  floatingIp?: string | undefined
+  hook?: string | undefined
+  hookSettings?: string | undefined
+  dnsProvider?: string | undefined
+  dnsCredentials?: string | undefined
+  traefik?: boolean | undefined
+  network?: boolean | undefined
   /** Separated by commas. */
-  projects?: string
+  projects?: string | undefined
   votes?: boolean | undefined
-  othersVote?: boolean
+  othersVote?: boolean | undefined
 }
 
-const isIn = <Table extends object>(table: Table, word: string): word is keyof Table & string =>
-  Object.hasOwn(table, word)
+const flag = { type: 'boolean' } as const
+const text = { type: 'string' } as const
+
+const optionTable = {
+  secure: flag,
+  insecure: flag,
+  tunnel: flag,
+  yes: flag,
+  'dry-run': flag,
+  'docker-dns': flag,
+  'hand-out': flag,
+  network: flag,
+  'no-network': flag,
+  vote: flag,
+  'no-vote': flag,
+  'no-traefik': flag,
+  with: { type: 'string', multiple: true },
+  'public-ip': text,
+  name: text,
+  servers: text,
+  projects: text,
+  https: text,
+  'floating-ip': text,
+  'entry-hook': text,
+  'hook-settings': text,
+  'dns-challenge': text,
+  'dns-credentials': text,
+} as const
+
+const clearable = 'a value; pass "" to stop using the option'
+const missingValueHints = {
+  https: 'your email address; pass "" to return to plain HTTP',
+  projects: 'project names, such as "blog forum"; pass "" to clear the list',
+  'floating-ip': clearable,
+  'entry-hook': clearable,
+  'hook-settings': clearable,
+  'dns-challenge': clearable,
+  'dns-credentials': clearable,
+}
 
 export function parseJoinOptions(args: readonly string[]): JoinOptions {
-  const options: JoinOptions = { joinIp: '', joinToken: '', targets: [], demos: [] }
-  const rest = [...args]
-  const operands: string[] = []
-  for (let word = rest.shift(); word !== undefined; word = rest.shift()) {
-    if (/^-./.test(word)) readOption(options, word, rest)
-    else operands.push(word)
-  }
+  const { options, operands } = readOptions(args)
   if (options.dockerDns && !isRoot())
     fail(`--docker-dns requires root, because it changes ${daemonFile} and restarts Docker`)
   if (options.handsOut && (args.at(-1) !== '--hand-out' || operands.length > 0 || options.isDryRun))
@@ -77,32 +101,46 @@ export function parseJoinOptions(args: readonly string[]): JoinOptions {
   }
 }
 
-function readOption(options: JoinOptions, word: string, rest: string[]): void {
-  const value = (): string => rest.shift() || fail(`${word} requires a value`)
-  const optionalValue = (): string | undefined => (rest[0]?.startsWith('-') ? undefined : rest.shift())
-  if (isIn(switches, word)) options[switches[word]] = true
-  else if (isIn(texts, word)) options[texts[word]] = value()
-  else if (word === '--https')
-    options.email = optionalValue() ?? fail('--https requires your email address; pass "" to return to plain HTTP')
-  else if (isIn(entryOptions, word))
-    options[entryOptions[word]] = optionalValue() ?? fail(`${word} requires a value; pass "" to stop using the option`)
-  else if (word === '--projects')
-    options.projects = parseProjects(
-      optionalValue() ?? fail('--projects requires project names, such as "blog forum"; pass "" to clear the list'),
-    )
-  else if (word === '--with') for (const name of listed(value())) addProgram(options, name)
-  else if (word === '--no-traefik') options.traefik = false
-  else if (word === '--network' || word === '--no-network') options.network = word === '--network'
-  else if (word === '--vote' || word === '--no-vote') {
-    if (options.othersVote === (word !== '--vote')) fail('--vote cannot be combined with --no-vote')
-    options.othersVote = word === '--vote'
-  } else fail(`unknown option "${word}"; see scripts/join.sh --help`)
+function readOptions(args: readonly string[]): { options: JoinOptions; operands: string[] } {
+  const { values, positionals } = parseArguments('join', args, optionTable, missingValueHints)
+  for (const name of ['public-ip', 'name', 'servers', 'with'] as const)
+    if ([values[name]].flat().includes('')) fail(`--${name} requires a value`)
+  const programs = (values.with ?? []).flatMap(listed)
+  const unknown = programs.find((name) => !['app', 'client', 'traefik'].includes(name))
+  if (unknown) fail(`--with: expected app, client or traefik, received "${unknown}"`)
+  const options: JoinOptions = {
+    joinIp: '',
+    joinToken: '',
+    targets: [],
+    demos: programs.filter((name) => name !== 'traefik'),
+    secure: values.secure,
+    insecure: values.insecure,
+    tunnel: values.tunnel,
+    isConfirmed: values.yes,
+    isDryRun: values['dry-run'],
+    dockerDns: values['docker-dns'],
+    handsOut: values['hand-out'],
+    publicIp: values['public-ip'],
+    name: values.name,
+    servers: values.servers,
+    email: values.https,
+    floatingIp: values['floating-ip'],
+    hook: values['entry-hook'],
+    hookSettings: values['hook-settings'],
+    dnsProvider: values['dns-challenge'],
+    dnsCredentials: values['dns-credentials'],
+    traefik: choice('--with traefik', programs.includes('traefik'), '--no-traefik', values['no-traefik']),
+    network: choice('--network', values.network, '--no-network', values['no-network']),
+    projects: values.projects && parseProjects(values.projects),
+    othersVote: choice('--vote', values.vote, '--no-vote', values['no-vote']),
+  }
+  return { options, operands: positionals }
 }
 
-function addProgram(options: JoinOptions, name: string): void {
-  if (name === 'traefik') options.traefik = true
-  else if (name === 'app' || name === 'client') options.demos.push(name)
-  else fail(`--with: expected app, client or traefik, received "${name}"`)
+/** Undefined if the user has passed neither option. */
+function choice(on: string, isOn: boolean | undefined, off: string, isOff: boolean | undefined): boolean | undefined {
+  if (isOn && isOff) fail(`${on} cannot be combined with ${off}`)
+  return isOn || isOff ? Boolean(isOn) : undefined
 }
 
 /** Blanks or commas separate the items. */

@@ -1,4 +1,5 @@
 /** The arguments of leave.sh. */
+import { parseArguments } from '../lib/arguments.ts'
 import { fail } from '../lib/errors.ts'
 import { isSshTarget, parseTargets } from '../remote/machine.ts'
 
@@ -14,12 +15,13 @@ export interface LeaveOptions {
   targets: string[]
 }
 
-const knownFlags = ['--yes', '--purge', '--restore-docker-dns', '--dry-run']
-
 export function parseLeaveOptions(args: string[]): LeaveOptions {
-  const operands = args.filter((word) => !knownFlags.includes(word))
-  const unknown = operands.find((word) => word.startsWith('-'))
-  if (unknown) fail(`unknown option "${unknown}"; see scripts/leave.sh --help`)
+  const { values, positionals: operands } = parseArguments('leave', args, {
+    yes: { type: 'boolean' },
+    purge: { type: 'boolean' },
+    'restore-docker-dns': { type: 'boolean' },
+    'dry-run': { type: 'boolean' },
+  })
   const targets = parseTargets(operands.filter(isSshTarget))
   const [name, second] = operands.filter((word) => !isSshTarget(word))
   if (name !== undefined && !/^[\w.-]+$/.test(name))
@@ -30,11 +32,11 @@ export function parseLeaveOptions(args: string[]): LeaveOptions {
       `expected either hosts to reach over SSH or one host that is down, received "${targets[0]}" and "${name}"; to reach ${name} over SSH, write ssh://${name}`,
     )
   return {
-    flags: knownFlags.filter((flag) => args.includes(flag)),
-    isConfirmed: args.includes('--yes'),
-    isDryRun: args.includes('--dry-run'),
-    purges: args.includes('--purge'),
-    restoresDns: args.includes('--restore-docker-dns'),
+    flags: Object.keys(values).map((flag) => `--${flag}`),
+    isConfirmed: values.yes ?? false,
+    isDryRun: values['dry-run'] ?? false,
+    purges: values.purge ?? false,
+    restoresDns: values['restore-docker-dns'] ?? false,
     name: name ?? '',
     targets,
   }

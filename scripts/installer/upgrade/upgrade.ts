@@ -9,6 +9,7 @@ import { Installation } from '../host/installation.ts'
 import { hasRecovery, updateRecovery } from '../host/network-container.ts'
 import { installUnits } from '../host/systemd-units.ts'
 import { applyPhases, ask, isForPlugin, say, sayDetail } from '../host/terminal.ts'
+import { parseArguments } from '../lib/arguments.ts'
 import { docker } from '../lib/command.ts'
 import { fail } from '../lib/errors.ts'
 import { deferringSignals, shielded } from '../lib/interruption.ts'
@@ -30,17 +31,22 @@ interface UpgradePlan {
 }
 
 export async function upgrade(root: string, args: string[]): Promise<void> {
-  const unknown = args.find((word) => !['--yes', '--now', '--no-build', '--back', '--dry-run'].includes(word))
-  if (unknown !== undefined) fail(`unknown argument "${unknown}"; see scripts/upgrade.sh --help`)
-  const rollsBack = args.includes('--back')
-  const isDryRun = args.includes('--dry-run')
+  const { values: flags, positionals } = parseArguments('upgrade', args, {
+    yes: { type: 'boolean' },
+    now: { type: 'boolean' },
+    'no-build': { type: 'boolean' },
+    back: { type: 'boolean' },
+    'dry-run': { type: 'boolean' },
+  })
+  if (positionals.length > 0) fail(`unknown argument "${positionals[0]}"; see scripts/upgrade.sh --help`)
+  const { back: rollsBack = false, 'dry-run': isDryRun } = flags
   checkRequirements()
   const host = new Installation(root, requireDocker())
   if (!host.hasSettings)
     fail('this host has not joined a cluster yet (compose/.env does not exist); run scripts/join.sh first')
   const builds = new Builds(host, rollsBack)
   if (!rollsBack) await checkReleases(host, [host.name], addressesIn(host.setting('JOIN_IP')))
-  if (!rollsBack && !args.includes('--no-build')) {
+  if (!rollsBack && !flags['no-build']) {
     if (isDryRun) say('--dry-run neither builds nor loads images, so this plan is for the images that the host has now')
     else if (!(await provideImages(host, builds.services)))
       fail(
@@ -57,11 +63,11 @@ export async function upgrade(root: string, args: string[]): Promise<void> {
   const replacesAgent = host.isOutdated('registry', newImage) || hasStandby()
   const replacesTunnel = host.isInTunnel && host.isOutdated('network', builds.wanted('network'))
   const interruptsAgent = replacesAgent || replacesTunnel
-  const turn = interruptsAgent && !args.includes('--now') ? new Turn(host) : undefined
+  const turn = interruptsAgent && !flags.now ? new Turn(host) : undefined
   const plan = { builds, newImage, replacesAgent, replacesTunnel, turn }
   await showChanges(host, plan)
   if (isDryRun) return applyPhases(phasesOf(host, plan), true)
-  if (replacesAgent && !rollsBack && !args.includes('--yes') && ask('continue?', 30) === 'no')
+  if (replacesAgent && !rollsBack && !flags.yes && ask('continue?', 30) === 'no')
     fail('cancelled; no containers were replaced. Run this script again when you are ready to upgrade')
   await deferringSignals(async () => {
     try {

@@ -28,6 +28,15 @@ scripts/join.sh says plainly what is wrong a hook that is no script:
 scripts/join.sh says plainly what is wrong an unknown option:
   - |
     scripts/join.sh: unknown option "--join"; see scripts/join.sh --help
+scripts/join.sh says plainly what is wrong an option in place of a value:
+  - |
+    scripts/join.sh: --https requires your email address; pass "" to return to plain HTTP
+scripts/join.sh says plainly what is wrong a value for an option that takes none:
+  - |
+    scripts/join.sh: --secure takes no value, received "no"
+scripts/join.sh says plainly what is wrong contradicting options:
+  - |
+    scripts/join.sh: --network cannot be combined with --no-network
 scripts/join.sh says plainly what is wrong an address of another host:
   - |
     scripts/join.sh: 10.0.77.16 (set with --public-ip) is not an address of this host, which has 10.0.77.22 on lan0, 10.0.78.5 on lan1. If the host is behind NAT, use one of its local addresses that the other hosts can reach, or add --tunnel (docs/guides/nat.md)
