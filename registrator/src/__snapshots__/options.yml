@@ -1,8 +1,8 @@
 parseOptions of the registrator takes the programs whose labels count from the environment, too:
   - - -labels must be a list of prometheus and traefik, got "caddy"
 parseOptions of the registrator says every mistake at once:
-  - - -internal must be true or false, got "perhaps"
-    - unknown option -bogus
+  - - '-internal: expected true or false, received "perhaps"'
+    - "flag provided but not defined: -bogus"
     - -ip must be an IP address that other hosts can reach, got "host3"
     - -ttl and -ttl-refresh must be given together
     - -deregister must be "always" or "on-success", got "never"
@@ -19,7 +19,7 @@ parseOptions of the registrator wants exactly one registry, after the options:
   - - expected one agent address such as consul://127.0.0.1:8500 after the options, got none
   - - option -internal must come before "consul://a"
   - - option -internal must come before "web"
-  - "-ip requires a value: ADDRESS"
+  - "flag needs an argument: -ip"
 parseOptions of the registrator the socket that only shows needs no more than a place:
   - - unexpected argument "y" after the address of socket-proxy
     - the listen address must be HOST:PORT, such as 127.0.0.1:9000, got "x"
