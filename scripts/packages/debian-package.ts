@@ -15,11 +15,10 @@ import {
   lstatSync,
   lutimesSync,
   mkdirSync,
-  mkdtempSync,
+  mkdtempDisposableSync,
   readdirSync,
   readFileSync,
   renameSync,
-  rmSync,
   statSync,
   symlinkSync,
   utimesSync,
@@ -65,51 +64,46 @@ export async function buildDebianPackage(options: PackageOptions): Promise<strin
   const { architecture, folder, compress = true } = options
   const version = options.version ?? debianVersion()
   const time = sourceTime()
-  const stage = mkdtempSync(join(tmpdir(), 'rollcall-package-'))
-  const tree = join(stage, 'tree')
+  using stage = mkdtempDisposableSync(join(tmpdir(), 'rollcall-package-'))
+  const tree = join(stage.path, 'tree')
   const nodeArchitecture = architecture === 'amd64' ? 'x64' : architecture
-  try {
-    const executable = options.executable ?? (await buildExecutable({ architecture: nodeArchitecture, folder: stage }))
-    const licenses = await licensesOf(nodeArchitecture)
-    for (const [path, content] of [...(await files(version, time)), [licensesPath, packed(licenses)] as const])
-      write(join(tree, path), content)
-    mkdirSync(join(tree, 'usr/bin'), { recursive: true })
-    cpSync(executable, join(tree, 'usr/bin/registry'))
-    symlinkSync('registry', join(tree, 'usr/bin/registrator'))
-    mkdirSync(join(tree, 'usr/libexec/docker/cli-plugins'), { recursive: true })
-    symlinkSync('../../../bin/registry', join(tree, 'usr/libexec/docker/cli-plugins/docker-rollcall'))
-    const program = readFileSync(executable)
-    const depends = ['adduser', ...libraryPackages(program)]
-    if (program.readUInt16LE(18) !== machines[architecture]) {
-      throw new Error(
-        `expected a program for ${architecture}, received ${executable}, which is for another architecture`,
-      )
-    }
-    writeControl(tree, { version, architecture, depends })
-    for (const path of ['.', ...readdirSync(tree, { recursive: true, encoding: 'utf8' })]) {
-      const file = join(tree, path)
-      const status = lstatSync(file)
-      if (status.isSymbolicLink()) lutimesSync(file, time, time)
-      else {
-        // Whatever this shell's umask is.
-        chmodSync(file, status.isDirectory() || programs.test(path) ? 0o755 : 0o644)
-        utimesSync(file, time, time)
-      }
-    }
-    mkdirSync(folder, { recursive: true })
-    const archive = join(folder, `rollcall_${version}_${architecture}.deb`)
-    // Compression takes a while, and may be interrupted.
-    const unfinished = `${archive}.new`
-    const words = ['--root-owner-group', ...(compress ? ['-Zxz', '-z1'] : ['-Znone']), '--build', tree, unfinished]
-    execFileSync('dpkg-deb', words, {
-      stdio: ['ignore', 'ignore', 'inherit'],
-      env: { ...process.env, SOURCE_DATE_EPOCH: String(time.getTime() / 1000) },
-    })
-    renameSync(unfinished, archive)
-    return archive
-  } finally {
-    rmSync(stage, { recursive: true, force: true })
+  const executable =
+    options.executable ?? (await buildExecutable({ architecture: nodeArchitecture, folder: stage.path }))
+  const licenses = await licensesOf(nodeArchitecture)
+  for (const [path, content] of [...(await files(version, time)), [licensesPath, packed(licenses)] as const])
+    write(join(tree, path), content)
+  mkdirSync(join(tree, 'usr/bin'), { recursive: true })
+  cpSync(executable, join(tree, 'usr/bin/registry'))
+  symlinkSync('registry', join(tree, 'usr/bin/registrator'))
+  mkdirSync(join(tree, 'usr/libexec/docker/cli-plugins'), { recursive: true })
+  symlinkSync('../../../bin/registry', join(tree, 'usr/libexec/docker/cli-plugins/docker-rollcall'))
+  const program = readFileSync(executable)
+  const depends = ['adduser', ...libraryPackages(program)]
+  if (program.readUInt16LE(18) !== machines[architecture]) {
+    throw new Error(`expected a program for ${architecture}, received ${executable}, which is for another architecture`)
   }
+  writeControl(tree, { version, architecture, depends })
+  for (const path of ['.', ...readdirSync(tree, { recursive: true, encoding: 'utf8' })]) {
+    const file = join(tree, path)
+    const status = lstatSync(file)
+    if (status.isSymbolicLink()) lutimesSync(file, time, time)
+    else {
+      // Whatever this shell's umask is.
+      chmodSync(file, status.isDirectory() || programs.test(path) ? 0o755 : 0o644)
+      utimesSync(file, time, time)
+    }
+  }
+  mkdirSync(folder, { recursive: true })
+  const archive = join(folder, `rollcall_${version}_${architecture}.deb`)
+  // Compression takes a while, and may be interrupted.
+  const unfinished = `${archive}.new`
+  const words = ['--root-owner-group', ...(compress ? ['-Zxz', '-z1'] : ['-Znone']), '--build', tree, unfinished]
+  execFileSync('dpkg-deb', words, {
+    stdio: ['ignore', 'ignore', 'inherit'],
+    env: { ...process.env, SOURCE_DATE_EPOCH: String(time.getTime() / 1000) },
+  })
+  renameSync(unfinished, archive)
+  return archive
 }
 
 /** That of package.json. `1.2.3~rc.1` sorts before `1.2.3`, and a dash would begin the number of a revision. */

@@ -8,7 +8,7 @@
  */
 import { execFile } from 'node:child_process'
 import { createHash } from 'node:crypto'
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempDisposableSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
 import { parseArgs, promisify } from 'node:util'
@@ -29,18 +29,14 @@ export async function buildExecutable({
 }): Promise<string> {
   const name = `registry-linux-${architecture}`
   const path = join(folder, name)
-  const stage = mkdtempSync(join(tmpdir(), 'rollcall-executable-'))
-  try {
-    const program = await buildProgram(architecture, stage)
-    mkdirSync(folder, { recursive: true })
-    // A file that runs cannot be written, but replaced.
-    writeFileSync(`${path}.new`, program, { mode: 0o755 })
-    renameSync(`${path}.new`, path)
-    writeFileSync(`${path}.sha256`, `${createHash('sha256').update(program).digest('hex')}  ${name}\n`)
-    return path
-  } finally {
-    rmSync(stage, { recursive: true, force: true })
-  }
+  using stage = mkdtempDisposableSync(join(tmpdir(), 'rollcall-executable-'))
+  const program = await buildProgram(architecture, stage.path)
+  mkdirSync(folder, { recursive: true })
+  // A file that runs cannot be written, but replaced.
+  writeFileSync(`${path}.new`, program, { mode: 0o755 })
+  renameSync(`${path}.new`, path)
+  writeFileSync(`${path}.sha256`, `${createHash('sha256').update(program).digest('hex')}  ${name}\n`)
+  return path
 }
 
 /** registry/bin/registry explains both options. */

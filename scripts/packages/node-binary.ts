@@ -4,7 +4,7 @@
  */
 import { execFile } from 'node:child_process'
 import { createHash } from 'node:crypto'
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs'
+import { existsSync, mkdirSync, mkdtempDisposableSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { root } from './bundling.ts'
@@ -22,14 +22,10 @@ export async function nodeBinary(architecture: Architecture): Promise<string> {
   const binary = join(folder, 'bin/node')
   if (existsSync(binary)) return binary
   mkdirSync(cache, { recursive: true })
-  const stage = mkdtempSync(join(cache, 'stage-'))
-  try {
-    await download(`node-linux-${architecture}@${version}`, stage)
-    // Another build may have been faster.
-    if (!existsSync(binary)) renameSync(join(stage, 'package'), folder)
-  } finally {
-    rmSync(stage, { recursive: true, force: true })
-  }
+  using stage = mkdtempDisposableSync(join(cache, 'stage-'))
+  await download(`node-linux-${architecture}@${version}`, stage.path)
+  // Another build may have been faster.
+  if (!existsSync(binary)) renameSync(join(stage.path, 'package'), folder)
   for (const name of readdirSync(cache)) {
     if (/^\d/.test(name) && !name.startsWith(`${version}-`)) rmSync(join(cache, name), { recursive: true, force: true })
   }

@@ -8,7 +8,16 @@
 
 import { execFileSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
-import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import {
+  cpSync,
+  mkdirSync,
+  mkdtempDisposableSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { basename, dirname, join, resolve } from 'node:path'
 import { bundle, programs, root } from './bundling.ts'
@@ -23,18 +32,14 @@ if (asked === '--unpacked') await build(join(root, 'dist/package'))
 else await pack(resolve(asked))
 
 async function pack(folder: string): Promise<void> {
-  const stage = mkdtempSync(join(tmpdir(), 'rollcall-package-'))
-  try {
-    await build(stage)
-    mkdirSync(folder, { recursive: true })
-    // Called by a script of npm, the options of that npm are in the environment.
-    const environment = Object.entries(process.env).filter(([name]) => !name.startsWith('npm_'))
-    const words = ['pack', stage, '--pack-destination', folder, '--ignore-scripts', '--loglevel=warn']
-    const name = execFileSync('npm', words, { env: Object.fromEntries(environment), encoding: 'utf8' }).trim()
-    console.log(join(folder, name))
-  } finally {
-    rmSync(stage, { recursive: true })
-  }
+  using stage = mkdtempDisposableSync(join(tmpdir(), 'rollcall-package-'))
+  await build(stage.path)
+  mkdirSync(folder, { recursive: true })
+  // Called by a script of npm, the options of that npm are in the environment.
+  const environment = Object.entries(process.env).filter(([name]) => !name.startsWith('npm_'))
+  const words = ['pack', stage.path, '--pack-destination', folder, '--ignore-scripts', '--loglevel=warn']
+  const name = execFileSync('npm', words, { env: Object.fromEntries(environment), encoding: 'utf8' }).trim()
+  console.log(join(folder, name))
 }
 
 async function build(folder: string): Promise<void> {
@@ -92,23 +97,19 @@ function manifest(commands: readonly string[]): object {
 
 /** The declarations of the library and of what they refer to. */
 function writeTypes(folder: string): void {
-  const stage = mkdtempSync(join(tmpdir(), 'rollcall-types-'))
-  try {
-    const options =
-      '--ignoreConfig --strict --declaration --emitDeclarationOnly --rewriteRelativeImportExtensions --types node'
-    const words = [...options.split(' '), '--module', 'nodenext', '--target', 'es2024', '--outDir', stage, library]
-    execFileSync('node_modules/.bin/tsc', words, { cwd: root, stdio: ['ignore', 'inherit', 'inherit'] })
-    const entry = library.replace('registry/src/', '').replace(/\.ts$/, '.d.ts')
-    const needed = new Set([entry])
-    for (const path of needed) {
-      const text = readFileSync(join(stage, path), 'utf8').replace(/( from '\.[^']+)\.ts'/g, "$1.js'")
-      for (const [, other = ''] of text.matchAll(/ from '(\.[^']+)\.js'/g))
-        needed.add(`${join(dirname(path), other)}.d.ts`)
-      mkdirSync(join(folder, 'types', dirname(path)), { recursive: true })
-      writeFileSync(join(folder, 'types', path), text)
-    }
-    writeFileSync(join(folder, 'client.d.ts'), `export * from './types/${entry.replace('.d.ts', '.js')}'\n`)
-  } finally {
-    rmSync(stage, { recursive: true })
+  using stage = mkdtempDisposableSync(join(tmpdir(), 'rollcall-types-'))
+  const options =
+    '--ignoreConfig --strict --declaration --emitDeclarationOnly --rewriteRelativeImportExtensions --types node'
+  const words = [...options.split(' '), '--module', 'nodenext', '--target', 'es2024', '--outDir', stage.path, library]
+  execFileSync('node_modules/.bin/tsc', words, { cwd: root, stdio: ['ignore', 'inherit', 'inherit'] })
+  const entry = library.replace('registry/src/', '').replace(/\.ts$/, '.d.ts')
+  const needed = new Set([entry])
+  for (const path of needed) {
+    const text = readFileSync(join(stage.path, path), 'utf8').replace(/( from '\.[^']+)\.ts'/g, "$1.js'")
+    for (const [, other = ''] of text.matchAll(/ from '(\.[^']+)\.js'/g))
+      needed.add(`${join(dirname(path), other)}.d.ts`)
+    mkdirSync(join(folder, 'types', dirname(path)), { recursive: true })
+    writeFileSync(join(folder, 'types', path), text)
   }
+  writeFileSync(join(folder, 'client.d.ts'), `export * from './types/${entry.replace('.d.ts', '.js')}'\n`)
 }
