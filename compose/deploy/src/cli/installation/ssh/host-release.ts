@@ -3,6 +3,7 @@ import { existsSync, mkdtempSync, readFileSync, realpathSync, rmSync } from 'nod
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import type { Readable } from 'node:stream'
+import { parseJsonText } from 'registry/json-text'
 import { rollcallVersion } from 'registry/versions'
 import { command, docker, type Outcome, pipeFrom } from 'rollcall-installer/lib/command'
 import { fail } from 'rollcall-installer/lib/errors'
@@ -95,12 +96,15 @@ function packagedRelease(): HostRelease {
   }
 }
 
+const versionIn = (manifest: string): string =>
+  (parseJsonText(readFileSync(manifest, 'utf8')) as { version?: string }).version ?? ''
+
 function archivedRelease(path: string): HostRelease {
   const folder = mkdtempSync(join(tmpdir(), 'rollcall-release-'))
   process.once('exit', () => rmSync(folder, { recursive: true, force: true }))
   const { ok, errors } = command`tar -xf ${path} -C ${folder} rollcall/compose rollcall/scripts`.run()
   const manifest = `${folder}/rollcall/scripts/installer/package.json`
-  if (!ok || !existsSync(manifest) || isTooOld(JSON.parse(readFileSync(manifest, 'utf8')).version))
+  if (!ok || !existsSync(manifest) || isTooOld(versionIn(manifest)))
     fail(
       `--archive: expected the file rollcall-docker-VERSION.tar of release ${previousRelease.version} or later, received "${path}"${errors && ` (${errors.split('\n')[0]})`}`,
     )
