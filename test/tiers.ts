@@ -135,7 +135,7 @@ export const testRows: readonly TestRow[] = [
   ['registrator/test/{entry-hooks,names,traefik}', 'ci', 'registrator'],
   ['test/released/stored-data', 'ci', 'released', 120],
   ['test/packages/release', 'ci', 'packages'],
-  ['test/scripts/{cluster,leave,upgrade}', 'ci', 'install', 25],
+  ['test/scripts/{cluster,leave,run-installer,upgrade,upgrade-check}', 'ci', 'install', 25],
   [
     'test/scripts/{join-*,counting-reporter,leave-*,probes,removed-host,user-files,firewall,port-rules,standby-rules}',
     'ci',
@@ -284,7 +284,7 @@ export const changeRows: readonly ChangeRow[] = [
   ['registry/src/{diagnosis,cli/doctor}/**', 'doctor'],
   ['registry/src/{cli,client,config,daemon}/**', 'agents', 'consul'],
   ['registry/{src/{formats,lib}/**,src/*,bin/*}', 'agents', 'consul'],
-  ['{compose/deploy/src,registrator/src/{entry,plugin}}/**', 'deploy'],
+  ['{compose/deploy/src,registrator/src/entry}/**', 'deploy'],
   ['registrator/src/network/{paths/*,tunnel/*,firewall/{device,tunnel}-rules.ts}', 'nat'],
   ['registrator/src/network/{outages/*,spanning/*,firewall/{outage,site,spanning}-rules.ts}', 'deploy'],
   ['registrator/src/network/reports/*', 'network'],

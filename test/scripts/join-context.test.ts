@@ -1,6 +1,6 @@
 /** After `docker context use rollcall`, the docker command reaches all hosts. The scripts of a host must still use that host's engine. */
 import assert from 'node:assert/strict'
-import { mkdirSync, readFileSync, rmSync } from 'node:fs'
+import { readFileSync, rmSync } from 'node:fs'
 import { JoinStandIn, settings } from './join-stand-in.ts'
 
 describe('the scripts of a host with a selected context', () => {
@@ -34,11 +34,5 @@ describe('the scripts of a host with a selected context', () => {
   it('ignore a DOCKER_HOST that names the proxy, and keep any other context', () => {
     assert.deepEqual(endpointsOf('images.sh', '', { DOCKER_HOST: proxy }), ['local'])
     assert.deepEqual(endpointsOf('images.sh', '', { SELECTED: 'unix:///other.sock' }), ['unix:///other.sock'])
-  })
-
-  it('leave.sh removes the context as the selected context, so that Docker returns to the default', () => {
-    mkdirSync(host.path('bin/cli-plugins'))
-    host.program('bin/cli-plugins/docker-rollcall', "#!/bin/sh\n# Rollcall's Docker CLI plugin\ndocker context rm")
-    assert.deepEqual(endpointsOf('leave.sh'), ['local', proxy])
   })
 })

@@ -217,7 +217,7 @@ describe('scripts/leave.sh', () => {
     assert.doesNotMatch(again.output, /TOLD/)
   })
 
-  it('names the services of a host whose registry is too old to say what they lose', async () => {
+  it('names the services of a host whose agent cannot say what they lose', async () => {
     const { code, output } = await leave('', '', { 'GET /v1/rollcall/what-if': undefined })
     assert.equal(code, 0, output)
     matchSnapshot(linesWith(output, 'redis, web'))

@@ -200,7 +200,7 @@ COMMIT
     ])
   })
 
-  it('replaces the jump of release 0.5.0, which took only packets of the bridge', () => {
+  it('replaces a jump that takes only packets of the bridge', () => {
     const nat = right.rules.nat.map((line) => line.replace('-A PREROUTING', '-A PREROUTING -i rollcall0'))
     assert.deepEqual(lines(networkPlan(desired, { ...right, rules: { ...right.rules, nat } })), [
       '*nat',

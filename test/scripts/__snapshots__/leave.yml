@@ -26,7 +26,7 @@ scripts/leave.sh says what it means for the cluster, takes the host out, and say
     leave: kept the settings in compose/.env
     leave: kept the scripts and Compose files. To delete them: rm -r /rollcall/scripts /rollcall/compose
     leave: to delete the data, images and settings in one step, run scripts/leave.sh --purge
-scripts/leave.sh names the services of a host whose registry is too old to say what they lose:
+scripts/leave.sh names the services of a host whose agent cannot say what they lose:
   - - "leave: services that have an instance on this host: redis, web"
 scripts/leave.sh ends the private network of a host whose registry cannot be told, unless containers are in it:
   - - "scripts/leave.sh: could not remove the private network from this host: REASON"

@@ -191,7 +191,7 @@ describe('the path to a peer', () => {
     }
   })
 
-  it('stays if an older host drops probes and only sends keep-alives', () => {
+  it('stays if the other host drops probes and only sends keep-alives', () => {
     const pair = new SimulatedPair(['direct'], 'direct')
     pair.higher.answersProbes = false
     pair.every(10_000, () => pair.higher.sendData())

@@ -341,7 +341,7 @@ describe('the file with the table of peers', () => {
     return [copy.table, world.warnings]
   }
 
-  it('has a format beside the fields that release 0.6.0 reads', async () => {
+  it('has a format beside the fields of the table', async () => {
     const files = saved(tableOf(3, nas))
     await tunnelHost(files).watch(tableOf(4, nas, vps))
     assert.deepEqual(JSON.parse(files['/key.peers']), { Format: 1, ...tableOf(4, nas, vps), ListedAt: 4 })
