@@ -3,7 +3,6 @@ import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { isDeepStrictEqual } from 'node:util'
 import { newestFormat } from '../../registry/src/format-versions.ts'
-import { until } from '../../registry/test/processes/cluster.ts'
 import { lost } from './differences.ts'
 import { recorded, recordedFile, releases } from './releases.ts'
 import { type Content, readContent, send, type Target } from './sample-data.ts'
@@ -20,8 +19,8 @@ async function assertContent(target: Target, expected: Content): Promise<void> {
   assert.deepEqual(differences(expected, await readContent(target, Object.keys(expected))), [])
 }
 
+/** The leader raises the level by itself, before the first write. */
 async function assertWritesAtNewestLevel(cluster: StoredCluster): Promise<void> {
-  await until('a raised level', () => send(cluster.first, 'PUT /v1/rollcall/levels/raise'))
   for (const host of cluster.hosts) {
     const target = cluster.targetOf(host)
     await send(target, `PUT /v1/kv/new/${host.name}`, 'written')
