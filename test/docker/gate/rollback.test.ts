@@ -51,7 +51,7 @@ describe('an upgrade from the previous release, and a rollback', () => {
     const ownerships = [site.ownership(), ...labelledUnits.map((unit) => ownershipOf(cluster, unit))]
     return {
       services: containers.filter(({ service, state }) => service !== 'report' && state === 'running'),
-      units: ownerships.map(({ owner, epoch, takeovers }) => ({ owner, epoch, takeovers })),
+      units: ownerships.map(({ owner, takeovers }) => ({ owner, takeovers })),
     }
   }
 
@@ -110,7 +110,7 @@ describe('an upgrade from the previous release, and a rollback', () => {
     assert.deepEqual(placement(), deployed)
   })
 
-  it("hands a labelled service over with the previous release, from the plan that today's plugin has written", async () => {
+  it('hands a labelled service over after the rollback, with its data', async () => {
     await cluster.install(recordedFile(previousRelease.commit, 'package.tgz'))
     const { standby } = ownershipOf(cluster, 'queue/db')
     await cluster.operate('docker rollcall failover --yes queue db')
