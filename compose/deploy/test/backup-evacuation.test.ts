@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict'
 import fs from 'node:fs'
 import { assertMentions } from '../../../test/mentions.ts'
+import { hostNamed } from '../src/cli/commands/hosts.ts'
 import { evacuateBackups } from '../src/cli/installation/backup-evacuation.ts'
 import { keepForOf } from '../src/recovery/upkeep/project-retention.ts'
 import { put } from './file-site.ts'
@@ -31,11 +32,12 @@ describe('the backups of a host that is removed', () => {
   })
   afterEach(() => bench.close())
 
-  async function evacuate(others = ['host2', 'host3']): Promise<void> {
+  async function evacuate(others = ['host2', 'host3'], release?: string): Promise<void> {
     const shellOf = (name: string) => ({ name, machine: { backups: backupDiskAt(bench.rootOf(name)) } })
     await bench.expect('drain host1')
     let failure: unknown
     await bench.runCommand(async (_cluster, _args, resources) => {
+      hostNamed(resources!, 'host1').release = release
       await evacuateBackups(resources!, shellOf('host1'), others.map(shellOf)).catch((error) => {
         failure = error
       })
@@ -43,6 +45,13 @@ describe('the backups of a host that is removed', () => {
     }, [])
     if (failure) throw failure
   }
+
+  it('are copied without the help of a host before the minimum release', async () => {
+    bench.historyLinks.unplug('10.210.3.253')
+    bench.intercept((request) => (request === 'HELPER passHistories' ? 'refused' : undefined))
+    await evacuate(['host2', 'host3'], '0.8.0')
+    assert.deepEqual(arrivalsOn(bench, 'host3'), early)
+  })
   /** Gives host3 a repository with one later backup. */
   async function backUpToHost3(): Promise<Record<string, number>> {
     await bench.expect('drain host1')

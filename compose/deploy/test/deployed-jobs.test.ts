@@ -42,7 +42,7 @@ describe('a deployed job', function () {
   const placeholders = () =>
     bench.engines.flatMap(({ containers }) => containers.filter(({ name }) => name.startsWith('rollcall-job-')))
 
-  /** Stands for a host of release 0.8.0, or for `docker rm -f`. */
+  /** Stands for `docker rm -f`. */
   function removePlaceholders(): void {
     for (const engine of bench.engines)
       engine.containers = engine.containers.filter((each) => !placeholders().includes(each))

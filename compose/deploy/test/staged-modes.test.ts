@@ -5,7 +5,6 @@ import { mock } from 'node:test'
 import { assertMentions, mentioning } from '../../../test/mentions.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
 import { PauseTooLong } from '../src/recovery/freezer.ts'
-import { KeptCopies } from '../src/recovery/kept-copies.ts'
 import { diskUsage } from '../src/recovery/programs.ts'
 import { type StagedSource, Stagings } from '../src/recovery/staging.ts'
 import { put, read } from './file-site.ts'
@@ -225,7 +224,6 @@ describe('the staging of mounts with a mode', () => {
         return trim()
       },
       'the host has no plans': () => new Stagings(site.context).cleanUp(),
-      'release 0.8.0 starts': () => new KeptCopies(site.context).removeAll(),
     }
     for (const [reason, cause] of Object.entries(reasons))
       it(`keeps its links until ${reason}`, async () => {
