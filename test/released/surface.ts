@@ -124,11 +124,16 @@ function scripts(): Record<string, string[]> {
         : ''
       const isHandled = (option: string) =>
         !userScripts.includes(name) ||
-        installer.includes(`'${option}'`) ||
+        isDeclared(option.slice(2), installer) ||
         new RegExp(`(^\\s*|\\| ?)${option}( ?\\||\\))|== ${option} `, 'm').test(body)
       return [name, [...verbs, ...all(/(?<=[\s[|`])(--[a-z][\w-]*)/g, head).filter(isHandled)]]
     }),
   )
+}
+
+/** Whether the code has the option as a key of a table for `util.parseArgs`. */
+function isDeclared(name: string, code: string): boolean {
+  return new RegExp(`^ +'?${name}'?: (flag|text|\\{ (type|\\.\\.\\.))`, 'm').test(code)
 }
 
 /** Variables by the folder whose code reads or sets them. A mention in a message does not count. */
