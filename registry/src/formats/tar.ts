@@ -1,60 +1,66 @@
-/**
- * The subset of tar for an archive of a few plain files: POSIX.1-1988 `ustar`, with large sizes as GNU tar and Go write
- * them.
- */
+/** Tar archives as iterables. The library loads with the first archive, because most commands read none. */
+import { pipeline } from 'node:stream/promises'
+import type { Header } from 'tar-stream'
 
-export const tarBlockBytes = 512
-/** Two empty blocks after the last file. */
-export const tarEnd = Buffer.alloc(2 * tarBlockBytes)
+export type TarHeader = Omit<Header, 'pax'> & { pax?: Record<string, string> | null }
 
-/** Fills the last block of a file. */
-export function tarPadding(size: number): Buffer {
-  return Buffer.alloc((tarBlockBytes - (size % tarBlockBytes)) % tarBlockBytes)
+export interface TarEntry {
+  header: TarHeader
+  /** Read the content to its end before the next entry. */
+  content: AsyncIterable<Buffer>
 }
 
-const offsets = { name: 0, mode: 100, owner: 108, group: 116, size: 124, time: 136, sum: 148, type: 156, magic: 257 }
-const longestOctal = 8 ** 11
+export interface NewTarEntry {
+  header: Pick<TarHeader, 'name' | 'size' | 'mode'> & Partial<TarHeader>
+  content: Iterable<Uint8Array> | AsyncIterable<Uint8Array>
+}
 
-/** @param at milliseconds since 1970 @param owner the ID of the user and of the group */
-export function tarHeader(name: string, size: number, at: number, owner = 0): Buffer {
-  const header = Buffer.alloc(tarBlockBytes)
-  const octal = (value: number, offset: number, digits: number) =>
-    header.write(value.toString(8).padStart(digits, '0'), offset, 'latin1')
-  header.write(name, offsets.name, 'latin1')
-  octal(0o600, offsets.mode, 7)
-  octal(owner, offsets.owner, 7)
-  octal(owner, offsets.group, 7)
-  if (size < longestOctal) octal(size, offsets.size, 11)
-  else {
-    header[offsets.size] = 0x80
-    header.writeUIntBE(size, offsets.size + 6, 6)
+/** The type bits of a file. They keep the library from replacing the mode 0 with its default. */
+const regularFile = 0o100000
+
+/** Reports a failure of `archive` at the place where its data ends. */
+export async function* readTar(archive: Iterable<Uint8Array> | AsyncIterable<Uint8Array>): AsyncGenerator<TarEntry> {
+  const parser = (await import('tar-stream')).extract()
+  let failure: unknown
+  async function* input(): AsyncGenerator<Uint8Array> {
+    try {
+      yield* archive
+    } catch (error) {
+      failure = error
+    }
   }
-  octal(Math.floor(at / 1000), offsets.time, 11)
-  header.write('0', offsets.type, 'latin1')
-  header.write('ustar\0', offsets.magic, 'latin1')
-  header.write('00', offsets.magic + 6, 'latin1')
-  octal(sumOf(header), offsets.sum, 6)
-  header.write('\0 ', offsets.sum + 6, 'latin1')
-  return header
+  // A stream that fails before its reader begins does not tell the cause.
+  async function* withCause<T>(stream: AsyncIterable<T>): AsyncGenerator<T> {
+    try {
+      yield* stream
+    } catch (error) {
+      throw failure ?? error
+    }
+  }
+  parser.on('error', (error) => {
+    failure ??= error
+  })
+  pipeline(input(), parser as unknown as NodeJS.WritableStream).catch(() => {})
+  for await (const entry of withCause(parser))
+    yield { header: entry.header as TarHeader, content: withCause(entry as AsyncIterable<Buffer>) }
+  if (failure !== undefined) throw failure
 }
 
-/** Name and size of the file that follows; undefined for an invalid header. */
-export function tarEntry(header: Buffer): { name: string; size: number } | undefined {
-  const text = (offset: number, length: number) =>
-    header.toString('utf8', offset, offset + length).replace(/\0.*$/s, '')
-  if (Number.parseInt(text(offsets.sum, 8), 8) !== sumOf(header)) return undefined
-  const binary = header[offsets.size] === 0x80
-  const size = binary ? header.readUIntBE(offsets.size + 6, 6) : Number.parseInt(text(offsets.size, 12), 8)
-  return Number.isSafeInteger(size) ? { name: text(offsets.name, 100), size } : undefined
+/** Reads the contents at the pace of the archive's reader. */
+export async function* writeTar(entries: Iterable<NewTarEntry> | AsyncIterable<NewTarEntry>): AsyncGenerator<Buffer> {
+  const archive = (await import('tar-stream')).pack()
+  async function addEntries(): Promise<void> {
+    for await (const { header, content } of entries) {
+      const entry = archive.entry({ ...header, mode: header.mode | regularFile })
+      await pipeline(content, entry as unknown as NodeJS.WritableStream)
+    }
+    archive.finalize()
+  }
+  addEntries().catch((error) => archive.destroy(error))
+  yield* archive as AsyncIterable<Buffer>
 }
 
-export function isTarEnd(header: Buffer): boolean {
-  return header.every((byte) => byte === 0)
-}
-
-/** The header's checksum, for which its own field counts as blanks. */
-function sumOf(header: Buffer): number {
-  let sum = 8 * 0x20
-  for (const [offset, byte] of header.entries()) if (offset < offsets.sum || offset >= offsets.sum + 8) sum += byte
-  return sum
+/** An entry that only its owner can read. */
+export function privateTarEntry(name: string, bytes: Uint8Array, fields: Partial<TarHeader> = {}): NewTarEntry {
+  return { header: { name, size: bytes.length, mode: 0o600, ...fields }, content: [bytes] }
 }

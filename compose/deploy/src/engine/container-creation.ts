@@ -2,9 +2,9 @@
 import { posix } from 'node:path'
 import { Readable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
+import { readTar, type TarEntry, writeTar } from 'registry/tar'
 import type { ContainerRequest, CreatedContainer } from '../model/docker-shapes.ts'
 import type { InjectedFile } from '../model/revision.ts'
-import { withDirectory } from '../model/single-file-archive.ts'
 import { compareApiVersions, type Engine } from './engine.ts'
 
 /** The first version of Docker's API that creates a container with several networks. */
@@ -29,12 +29,20 @@ export async function createWithNetworks(
 /** Removes the new container after a failure. */
 export function injectFiles(engine: Engine, id: string, files: readonly InjectedFile[]): Promise<void> {
   return orRemove(engine, id, async () => {
-    for (const { path, archive } of files) {
-      const body = Readable.from([withDirectory(Buffer.from(archive, 'base64'), posix.dirname(path).slice(1))])
+    for (const file of files) {
+      const body = Readable.from([await buffer(writeTar(entriesFromRoot(file)))])
       const headers = { 'content-type': 'application/x-tar' }
       await buffer(await engine.stream({ method: 'PUT', path: `/containers/${id}/archive?path=/`, headers, body }))
     }
   })
+}
+
+/** Docker extracts an archive only into an existing directory, but creates the parents of an entry. */
+async function* entriesFromRoot({ path, archive }: InjectedFile): AsyncIterable<TarEntry> {
+  for await (const { header, content } of readTar([Buffer.from(archive, 'base64')])) {
+    const name = posix.join(posix.dirname(path), header.name).slice(1)
+    yield { header: { ...header, name, pax: header.pax ? { ...header.pax, path: name } : null }, content }
+  }
 }
 
 async function orRemove(engine: Engine, id: string, work: () => Promise<void>): Promise<void> {

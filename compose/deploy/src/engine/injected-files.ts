@@ -1,11 +1,12 @@
 /** Reads the secrets and configs that Compose has written into a container's own file system. */
 
 import { buffer } from 'node:stream/consumers'
+import { isDeepStrictEqual } from 'node:util'
+import { readTar } from 'registry/tar'
 import type { ContainerSummary } from '../model/docker-shapes.ts'
 import { PluginError } from '../model/errors.ts'
 import type { InjectedFile } from '../model/revision.ts'
 import { notesIn } from '../model/service-notes.ts'
-import { contentOf } from '../model/single-file-archive.ts'
 import type { Engine } from './engine.ts'
 
 export async function injectedFilesOf(engine: Engine, summary: ContainerSummary): Promise<InjectedFile[]> {
@@ -21,7 +22,18 @@ export async function injectedFilesOf(engine: Engine, summary: ContainerSummary)
   return files
 }
 
-export const injectedContentOf = ({ archive }: InjectedFile): string => contentOf(Buffer.from(archive, 'base64'))
+/** The bytes of the file. Its archive also has a time, which differs for each container. */
+export async function injectedContentOf({ archive }: InjectedFile): Promise<Buffer> {
+  for await (const { content } of readTar([Buffer.from(archive, 'base64')])) return await buffer(content)
+  return Buffer.alloc(0)
+}
+
+export async function haveSameContents(one: readonly InjectedFile[], other: readonly InjectedFile[]): Promise<boolean> {
+  return isDeepStrictEqual(
+    await Array.fromAsync(one, injectedContentOf),
+    await Array.fromAsync(other, injectedContentOf),
+  )
+}
 
 /** Without notes, only the secrets in their usual directory can be found. */
 async function addedSecrets(engine: Engine, summary: ContainerSummary): Promise<string[]> {

@@ -10,13 +10,12 @@ import {
   parseNotifyResult,
   parseNotifySettings,
 } from 'registry/notify-settings'
-import { tarEnd, tarHeader, tarPadding } from 'registry/tar'
+import { privateTarEntry, readTar, writeTar } from 'registry/tar'
 import { during } from '../engine/activities.ts'
 import { findAgent } from '../engine/agent-container.ts'
 import { hostsAndWitnesses } from '../engine/cluster.ts'
 import type { Host } from '../engine/hosts.ts'
 import { messageOf, Refusal } from '../model/errors.ts'
-import { contentOf } from '../model/single-file-archive.ts'
 import type { Resources } from './resources.ts'
 
 const agentUser = 10_001
@@ -58,12 +57,8 @@ export async function applyNotifySettings(resources: Resources, host: Host, sett
   if (agent === undefined)
     throw new Refusal(`${name} has no container of Rollcall's agent. Set the agent's option notify.url_file there`)
   const content = Buffer.from(notifyFileText(settings))
-  const body = Readable.from([
-    tarHeader(notifySettingsFile, content.length, Date.now(), agentUser),
-    content,
-    tarPadding(content.length),
-    tarEnd,
-  ])
+  const entry = privateTarEntry(notifySettingsFile, content, { uid: agentUser, gid: agentUser })
+  const body = Readable.from([await buffer(writeTar([entry]))])
   const headers = { 'content-type': 'application/x-tar' }
   await buffer(
     await engine.stream({ method: 'PUT', path: `/containers/${agent.id}/archive?path=/data`, headers, body }),
@@ -101,10 +96,10 @@ async function readAgentFile({ engine }: Host, name: string): Promise<string> {
   const agent = await findAgent(engine)
   if (agent === undefined) return ''
   return engine.stream({ method: 'GET', path: `/containers/${agent.id}/archive?path=/data/${name}` }).then(
-    async (archive) =>
-      Buffer.from(contentOf(await buffer(archive)), 'latin1')
-        .toString()
-        .replace(/\0.*/s, ''),
+    async (archive) => {
+      for await (const { content } of readTar([await buffer(archive)])) return (await buffer(content)).toString()
+      return ''
+    },
     (error) => (error.status === 404 ? '' : Promise.reject(error)),
   )
 }

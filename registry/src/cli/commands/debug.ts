@@ -5,12 +5,12 @@
 import { existsSync } from 'node:fs'
 import { appendFile, mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
-import { basename, join } from 'node:path'
+import { basename, join, relative } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { type Client, jsonText } from '../../client/client.ts'
 import { durationFlag } from '../../client/node/command-timing.ts'
 import { writeUserFile } from '../../client/node/user-file.ts'
-import { tarEnd, tarHeader, tarPadding } from '../../formats/tar.ts'
+import { type NewTarEntry, privateTarEntry, writeTar } from '../../formats/tar.ts'
 import { booleanFlag, listFlag, stringFlag } from '../../formats/typed-flags.ts'
 import { compression } from '../../io/node-compression.ts'
 import { timerDelay } from '../../io/timer-delay.ts'
@@ -121,7 +121,7 @@ async function record(
   }
   await recording.keep('index.json', async () => index)
   if (flags.archive) {
-    await writeUserFile(target, compression.gzipped(entries(folder)))
+    await writeUserFile(target, compression.gzipped(writeTar(entries(folder))))
     await rm(folder, { recursive: true })
   }
   out(`    Saved debug archive: ${target}`)
@@ -201,17 +201,11 @@ class Recording {
 
 const seconds = () => Math.floor(Date.now() / 1000)
 
-/** A tar archive of all files of the folder, below its name. */
-async function* entries(folder: string): AsyncGenerator<Uint8Array> {
+/** All files of the folder, below its name. */
+async function* entries(folder: string): AsyncGenerator<NewTarEntry> {
   const found = await readdir(folder, { recursive: true, withFileTypes: true })
-  // Names in a tar archive are limited to 100 bytes.
-  const top = Buffer.byteLength(basename(folder)) < 64 ? basename(folder) : 'debug'
   for (const entry of found.filter((each) => each.isFile())) {
     const path = join(entry.parentPath, entry.name)
-    const bytes = await readFile(path)
-    yield tarHeader(join(top, path.slice(join(folder, '/').length)), bytes.length, Date.now())
-    yield bytes
-    yield tarPadding(bytes.length)
+    yield privateTarEntry(join(basename(folder), relative(folder, path)), await readFile(path))
   }
-  yield tarEnd
 }

@@ -2,13 +2,13 @@
  * The unstarted containers of a project's scheduled jobs, and what a client does with them. Such a container only shows a job to Compose.
  * The latest revision defines the job, so a container that disappears without a client's request, as in a prune, is created again.
  */
-import { injectedContentOf, injectedFilesOf } from '../../engine/injected-files.ts'
+import { haveSameContents, injectedFilesOf } from '../../engine/injected-files.ts'
 import { messageOf, Refusal } from '../../model/errors.ts'
 import { isJobTemplate, runLabel } from '../../model/jobs/job-labels.ts'
 import { jobPlaceholderOf } from '../../model/jobs/job-plan.ts'
 import { isAnonymousVolume, serviceRecordIn } from '../../model/observed-record.ts'
 import { requestedMounts } from '../../model/requested-project.ts'
-import type { ContainerSpecification, InjectedFile } from '../../model/revision.ts'
+import type { ContainerSpecification } from '../../model/revision.ts'
 import { notesIn } from '../../model/service-notes.ts'
 import type { Resources } from '../../resources/resources.ts'
 import { readJob } from '../../store/job-records.ts'
@@ -126,8 +126,7 @@ export class JobContainers {
     if (own === undefined || !notesIn(own.container.Labels)?.injectedPaths?.length) return false
     const deployed = await this.#deployedContainer(service)
     const present = await injectedFilesOf(this.#deployment.reachableHost(own.host, service).engine, own.container)
-    const textOf = (files: InjectedFile[]): string => JSON.stringify(files.map(injectedContentOf))
-    return deployed !== undefined && textOf(present) !== textOf(deployed.injectedFiles)
+    return deployed !== undefined && !(await haveSameContents(present, deployed.injectedFiles))
   }
 
   /** @returns false if the job has ended, or if its host was abandoned */

@@ -1,12 +1,11 @@
 /** Finds the scheduled jobs that differ from the Compose file, and that Compose would leave as they are. Changes nothing. */
-import { injectedFilesOf } from '../../engine/injected-files.ts'
+import { injectedContentOf, injectedFilesOf } from '../../engine/injected-files.ts'
 import { messageOf } from '../../model/errors.ts'
 import { hasSchedule, isJobTemplate } from '../../model/jobs/job-labels.ts'
 import type { HostContainer } from '../../model/observed-record.ts'
 import type { ComposeProject } from '../../model/placement/compose-project.ts'
 import { describeChanges } from '../../model/service-changes.ts'
 import { injectedSecretsOf, notesIn } from '../../model/service-notes.ts'
-import { fileContentOf } from '../../model/single-file-archive.ts'
 import type { Resources } from '../../resources/resources.ts'
 import { serviceOf } from '../backups/backed-up-data.ts'
 import type { LockedProject } from '../projects/locked-project.ts'
@@ -91,7 +90,8 @@ async function changedSecrets(
   const wanted = [...injectedSecretsOf(project, service)].filter(([, { content }]) => content !== undefined)
   if (wanted.length === 0) return []
   const files = await injectedFilesOf(deployment.reachableHost(host, service).engine, container)
-  const present = new Map(files.map(({ path, archive }) => [path, fileContentOf(Buffer.from(archive, 'base64'))]))
+  const present = new Map<string, string>()
+  for (const file of files) present.set(file.path, (await injectedContentOf(file)).toString())
   const { injectedPaths = [] } = notesIn(container.Labels) ?? {}
   // An empty secret has no file.
   const isCurrent = (path: string, content: string | undefined): boolean =>

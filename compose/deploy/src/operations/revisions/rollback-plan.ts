@@ -1,7 +1,7 @@
 /** Decides what a rollback does with each container, and finds its obstacles. Changes no container and no mounted file. */
 
 import { posix } from 'node:path'
-import { injectedContentOf } from '../../engine/injected-files.ts'
+import { haveSameContents } from '../../engine/injected-files.ts'
 import { Refusal } from '../../model/errors.ts'
 import { isInUnit } from '../../model/failover/failover-policy.ts'
 import { settingsKey } from '../../model/failover/project-settings.ts'
@@ -193,6 +193,8 @@ async function planContainers(
     const isOutdated =
       changes.images.length > 0 ||
       signatureOf(present) !== signatureOf(specification) ||
+      // Compose's hash does not cover the secrets that come from variables.
+      !(await haveSameContents(present.injectedFiles, specification.injectedFiles)) ||
       sharedContainers(specification.request).some((other) => replaced.some((each) => each.name === other))
     if (isOutdated) Object.assign(rollback, changes)
     const action = isOutdated ? 'recreate' : shouldRun && !isActive ? 'start' : 'keep'
@@ -214,19 +216,13 @@ async function planContainers(
   }
 }
 
-/** Compose's hash covers neither the names of volumes and networks, nor the secrets that come from variables. */
-function signatureOf({ name, request, injectedFiles }: ContainerSpecification): string {
+/** Compose's hash does not cover the names of volumes and networks. */
+function signatureOf({ name, request }: ContainerSpecification): string {
   const volumes = requestedMounts(request).flatMap(({ type, source }) =>
     type === 'volume' && !isAnonymousVolume(source) ? source : [],
   )
   const networks = Object.keys(request.NetworkingConfig?.EndpointsConfig ?? {})
-  return JSON.stringify([
-    name,
-    configHashOf(request.Labels),
-    volumes.sort(),
-    networks.sort(),
-    injectedFiles.map(injectedContentOf),
-  ])
+  return JSON.stringify([name, configHashOf(request.Labels), volumes.sort(), networks.sort()])
 }
 
 /** Existing containers keep their hosts. */

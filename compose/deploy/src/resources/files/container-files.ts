@@ -1,7 +1,7 @@
 /** Reads files as a container sees them, through Docker's archives. This works for a stopped container and for an image without a shell. */
-import { buffer } from 'node:stream/consumers'
+import { buffer, text } from 'node:stream/consumers'
+import { readTar, type TarEntry } from 'registry/tar'
 import type { ContainerOnHost } from '../../engine/hosts.ts'
-import { type ArchiveEntry, entriesOf } from '../../helper/images/image-archive.ts'
 import type { Owner } from '../../helper/protocol.ts'
 import type { FileAttributes } from '../../model/file-access.ts'
 
@@ -11,6 +11,7 @@ export interface ContainerFile extends FileAttributes {
 }
 
 const timeout = 5000
+const headerBytes = 512
 
 /** Docker sends the content too, so a listing ends after this many bytes. */
 const listedBytesMax = 500_000
@@ -26,11 +27,15 @@ export async function listContainerFiles(
 ): Promise<ContainerFile[]> {
   const files: ContainerFile[] = []
   let bytes = 0
-  for await (const { name, type, uid, gid, mode, size, header, content } of archiveOf(container, path)) {
+  for await (const { header, content } of archiveOf(container, path)) {
+    const { name, type, mode, size, pax } = header
     const relative = name.split('/').filter(Boolean).slice(1).join('/')
-    const owner = { uid: idInContainer(uid, root.uid), gid: idInContainer(gid, root.gid) }
-    if (type !== 'other') files.push({ path: relative, ...owner, mode, isDirectory: type === 'directory' })
-    bytes += header.length + size
+    // Large IDs are in the extended header.
+    const uid = idInContainer(Number(pax?.uid ?? header.uid), root.uid)
+    const gid = idInContainer(Number(pax?.gid ?? header.gid), root.gid)
+    const isDirectory = type === 'directory'
+    if (isDirectory || type === 'file') files.push({ path: relative, uid, gid, mode: mode & 0o7777, isDirectory })
+    bytes += headerBytes + size
     if (bytes > listedBytesMax) break
     await buffer(content)
   }
@@ -42,23 +47,23 @@ const idInContainer = (id: number, rootId: number): number => (id < rootId ? id 
 /** Returns '' for a missing file. */
 export async function readContainerFile(container: ContainerOnHost, path: string): Promise<string> {
   try {
-    for await (const { size, content } of archiveOf(container, path))
-      if (size <= listedBytesMax) return (await buffer(content)).toString('utf8', 0, size)
-      else throw new Error(`${path} has ${size} bytes; expected at most ${listedBytesMax}`)
+    for await (const { header, content } of archiveOf(container, path))
+      if (header.size <= listedBytesMax) return await text(content)
+      else throw new Error(`${path} has ${header.size} bytes; expected at most ${listedBytesMax}`)
   } catch (error) {
     if ((error as { status?: number }).status !== 404) throw error
   }
   return ''
 }
 
-async function* archiveOf({ host, id }: ContainerOnHost, path: string): AsyncIterable<ArchiveEntry> {
+async function* archiveOf({ host, id }: ContainerOnHost, path: string): AsyncIterable<TarEntry> {
   const archive = await host.engine.stream({
     method: 'GET',
     path: `/containers/${id}/archive?${new URLSearchParams({ path })}`,
     signal: AbortSignal.timeout(timeout),
   })
   try {
-    yield* entriesOf(archive)
+    yield* readTar(archive)
   } finally {
     // Docker locks the container until the archive ends.
     archive.destroy()

@@ -4,7 +4,7 @@
  */
 import { pack } from 'msgpackr/pack'
 import { Refused } from '../../../errors.ts'
-import { isTarEnd, tarBlockBytes, tarEnd, tarEntry, tarHeader, tarPadding } from '../../../formats/tar.ts'
+import { type NewTarEntry, privateTarEntry, readTar, writeTar } from '../../../formats/tar.ts'
 import type { Compression } from '../../../io/io.ts'
 
 /** The content of `meta.json`, in Consul's order and spelling. */
@@ -36,10 +36,10 @@ interface ArchivedState {
 
 /** Streams the archive at the reader's pace: only one piece of the state is in memory. */
 export function writeArchive(state: ArchivedState, packing: Compression): AsyncIterable<Uint8Array> {
-  return packing.gzipped(files(state, packing))
+  return packing.gzipped(writeTar(files(state, packing)))
 }
 
-async function* files(state: ArchivedState, packing: Compression): AsyncGenerator<Uint8Array> {
+async function* files(state: ArchivedState, packing: Compression): AsyncGenerator<NewTarEntry> {
   const { index, term, servers, at, pieces } = state
   const stateSum = packing.sha256()
   let size = 0
@@ -64,11 +64,10 @@ async function* files(state: ArchivedState, packing: Compression): AsyncGenerato
   const metaSum = packing.sha256()
   metaSum.update(metaBytes)
   const sums = Buffer.from(`${metaSum.hex()}  meta.json\n${stateSum.hex()}  state.bin\n`)
-  yield Buffer.concat([tarHeader('meta.json', metaBytes.length, at), metaBytes, tarPadding(metaBytes.length)])
-  yield tarHeader('state.bin', size, at)
-  yield* pieces()
-  yield Buffer.concat([tarPadding(size), tarHeader('SHA256SUMS', sums.length, at), sums, tarPadding(sums.length)])
-  yield tarEnd
+  const mtime = new Date(at)
+  yield privateTarEntry('meta.json', metaBytes, { mtime })
+  yield { header: { name: 'state.bin', size, mode: 0o600, mtime }, content: pieces() }
+  yield privateTarEntry('SHA256SUMS', sums, { mtime })
 }
 
 /**
@@ -81,31 +80,21 @@ export async function readArchive(
   packing: Compression,
   onState: (piece: Uint8Array) => Promise<void> | void = () => {},
 ): Promise<ArchiveMeta> {
-  const input = new ByteReader(unpacked(packed, packing))
   const sums = { 'meta.json': packing.sha256(), 'state.bin': packing.sha256() }
   const small: Record<'meta.json' | 'SHA256SUMS', Uint8Array[]> = { 'meta.json': [], SHA256SUMS: [] }
-  for (;;) {
-    const header = await readable('failed reading snapshot', input.take(tarBlockBytes))
-    if (header.length === 0 || isTarEnd(header)) break
-    const entry =
-      header.length < tarBlockBytes ? 'unexpected EOF' : (tarEntry(header) ?? 'archive/tar: invalid tar header')
-    if (typeof entry === 'string') throw readError(`failed reading snapshot: ${entry}`)
-    const { name, size } = entry
+  // Consul names no step for a fault in the checksum of gzip, which follows the last file.
+  const step = (): string | undefined => (small.SHA256SUMS.length === 0 ? 'failed reading snapshot' : undefined)
+  for await (const { header, content } of explained(step, readTar(unpacked(packed, packing)))) {
+    const { name, size } = header
     if (!isFileName(name)) throw readError(`unexpected file ${JSON.stringify(name)} in snapshot`)
     if (name !== 'state.bin' && size > metadataBytesMax)
       throw readError(`${name} has ${size} bytes, expected at most ${metadataBytesMax}`)
-    for (let left = size; left > 0;) {
-      const piece = await readable(readFailures[name], input.some(left))
-      if (piece.length === 0) throw readError(`${readFailures[name]}: unexpected EOF`)
-      left -= piece.length
+    for await (const piece of explained(() => readFailures[name], content)) {
       if (name !== 'SHA256SUMS') sums[name].update(piece)
       if (name === 'state.bin') await onState(piece)
       else small[name].push(piece)
     }
-    await readable('failed reading snapshot', input.take(tarPadding(size).length))
   }
-  // Read to the end: the checksum of gzip comes last.
-  while ((await input.some(Number.POSITIVE_INFINITY)).length > 0);
   const meta = Buffer.concat(small['meta.json'])
   // As in Consul, invalid JSON is reported before bad checksums, and a missing file after them.
   const read = meta.length === 0 ? undefined : metaOf(meta)
@@ -128,13 +117,23 @@ const isFileName = (name: string): name is keyof typeof readFailures => Object.h
 
 const readError = (reason: string) => new Refused(`failed to read snapshot file: ${reason}`)
 
-/** Reports a decompression error together with the file that was being read. */
-async function readable<T>(what: string, read: Promise<T>): Promise<T> {
+/** Reports a damaged archive together with the step that has failed. */
+async function* explained<T>(step: () => string | undefined, source: AsyncIterable<T>): AsyncGenerator<T> {
   try {
-    return await read
+    yield* source
   } catch (error) {
-    throw error instanceof DecompressionError ? readError(`${what}: ${error.message}`) : error
+    const damage = damageOf(error as Error)
+    if (damage === undefined) throw error
+    throw step() === undefined ? new Refused(damage) : readError(`${step()}: ${damage}`)
   }
+}
+
+/** In Go's words. The errors of the tar library have no code. */
+function damageOf(error: Error): string | undefined {
+  if (error instanceof DecompressionError) return error.message
+  if (error.message === 'Unexpected end of data') return 'unexpected EOF'
+  if (/^(Invalid (tar )?header|Header exceeds)/.test(error.message)) return 'archive/tar: invalid tar header'
+  return undefined
 }
 
 function metaOf(bytes: Buffer): ArchiveMeta {
@@ -207,38 +206,4 @@ async function* expectGzip(packed: AsyncIterable<Uint8Array>): AsyncGenerator<Ui
   }
   if (head === undefined) return
   throw new Refused(`failed to decompress snapshot: ${head.length === 0 ? 'EOF' : 'unexpected EOF'}`)
-}
-
-/** Reads a stream of bytes in requested lengths. */
-class ByteReader {
-  readonly #pieces: AsyncIterator<Uint8Array>
-  #held: Uint8Array = Buffer.alloc(0)
-
-  constructor(pieces: AsyncIterable<Uint8Array>) {
-    this.#pieces = pieces[Symbol.asyncIterator]()
-  }
-
-  /** The bytes that are available, up to `most`; empty at the end. */
-  async some(most: number): Promise<Uint8Array> {
-    while (this.#held.length === 0) {
-      const { done, value } = await this.#pieces.next()
-      if (done === true) return this.#held
-      this.#held = value
-    }
-    const taken = this.#held.subarray(0, most)
-    this.#held = this.#held.subarray(taken.length)
-    return taken
-  }
-
-  /** Exactly `length` bytes; fewer only at the end. */
-  async take(length: number): Promise<Buffer> {
-    const taken: Uint8Array[] = []
-    for (let left = length; left > 0;) {
-      const piece = await this.some(left)
-      if (piece.length === 0) break
-      taken.push(piece)
-      left -= piece.length
-    }
-    return Buffer.concat(taken)
-  }
 }
