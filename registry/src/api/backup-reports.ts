@@ -3,7 +3,6 @@
  * catalog still knows the age of a backup when its host is down. Field names are in the catalog: never rename them. Pure.
  */
 import { parseJsonText } from '../formats/json-text.ts'
-import { count } from '../lib/counts.ts'
 import type { Millis } from '../model.ts'
 import { type Meta, metaCapacity, textAsMeta, textInMeta } from './meta-text.ts'
 
@@ -170,11 +169,3 @@ export function newestBackupTime(reports: readonly BackupReport[]): Millis {
 
 export const overdueAt = ({ at, since, interval }: BackupReport): Millis =>
   Math.max(at, since) + interval + Math.max(latenessMin, interval / 2)
-
-/** Such as `5 minutes` or `3 days`, rounded down. */
-export function ageText(age: Millis): string {
-  const minutes = Math.floor(Math.max(0, age) / 60_000)
-  if (minutes < 2) return count(Math.floor(Math.max(0, age) / 1000), 'second')
-  if (minutes < 120) return count(minutes, 'minute')
-  return minutes < 2880 ? count(Math.floor(minutes / 60), 'hour') : count(Math.floor(minutes / 1440), 'day')
-}

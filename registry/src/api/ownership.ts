@@ -3,9 +3,9 @@
  * check-and-set, and agents only read it. Field names are stored; never rename them. Pure.
  */
 import { parseJsonText } from '../formats/json-text.ts'
+import { ageText } from '../lib/age.ts'
 import { sizeText } from '../lib/size-text.ts'
 import type { Index, Millis } from '../model.ts'
-import { ageText } from './backup-reports.ts'
 
 export const ownershipPrefix = 'rollcall/deploy/failover/'
 export const ownershipKey = (project: string, service: string): string => `${ownershipPrefix}${project}/${service}`

@@ -1,5 +1,7 @@
 /** A problem with its cause, its table of projects and the command to run next, as lines for a terminal. */
+
 import { wrap } from '../formats/flags.ts'
+import { alignedRows } from '../lib/aligned-rows.ts'
 import type { ClusterProblemShape, ProjectOutcomeShape } from './shapes.ts'
 
 export const problemText = (problem: ClusterProblemShape): string[] => wrappedProblem(problem, 78)
@@ -29,6 +31,5 @@ export const outcomeSentence = ({ Name, State, LostWrites }: ProjectOutcomeShape
 function tableLines(projects: readonly ProjectOutcomeShape[]): string[] {
   const [heads = [], ...body] = outcomeCells(projects)
   const rows = [heads.map((head) => head.toUpperCase()), ...body]
-  const widths = heads.map((_, column) => Math.max(...rows.map((row) => row[column]?.length ?? 0)))
-  return rows.map((row) => `  ${row.map((cell, column) => cell.padEnd(widths[column] ?? 0)).join('   ')}`.trimEnd())
+  return alignedRows(rows, { gap: 3 }).map((row) => `  ${row}`.trimEnd())
 }

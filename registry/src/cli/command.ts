@@ -1,8 +1,10 @@
 /** A command of the command line, and what it is given to run. */
+
 import type { Client } from '../client/client.ts'
 import type { connectionFlags } from '../client/node/connection-flags.ts'
 import type { Flag } from '../formats/flags.ts'
 import type { FlagValues, GivenFlags, TypedFlag } from '../formats/typed-flags.ts'
+import { alignedRows } from '../lib/aligned-rows.ts'
 import { type TextStyle, visibleText } from './colour.ts'
 import type { ShowProgress } from './progress.ts'
 
@@ -115,33 +117,8 @@ export async function during<T>(step: string, work: Promise<T> | (() => T)): Pro
  * Aligned columns, `gap` spaces apart, as Consul's command line prints them.
  * @param widest a longer cell moves the rest of its own row, not all rows
  */
-export function columns(
-  rows: readonly (readonly string[])[],
-  gap = 2,
-  widest: number = Number.POSITIVE_INFINITY,
-): string[] {
-  const widths: number[] = []
-  for (const row of rows) {
-    for (const [at, cell] of row.entries()) {
-      const own = width(cell)
-      widths[at] = Math.max(widths[at] ?? 0, own > widest ? 0 : own)
-    }
-  }
-  const padded = (cell: string, at: number) => cell + ' '.repeat(Math.max(0, widths[at]! - width(cell)) + gap)
-  return rows.map((row) => row.map((cell, at) => (at === row.length - 1 ? cell : padded(cell, at))).join(''))
-}
-
-/** Combining accents take no room. */
-const accent = /\p{Mn}/gu
-/** Two-column East Asian characters (Unicode Standard Annex 11). Emoji are two string units, so wide as well. */
-const wideCharacter =
-  /[\u1100-\u115f\u2e80-\u303e\u3041-\ua4cf\uac00-\ud7a3\uf900-\ufaff\ufe30-\ufe6f\uff01-\uff60\uffe0-\uffe6]/g
-
-/** The width in columns of a terminal. Colours take no room. */
-function width(cell: string): number {
-  const text = visibleText(cell)
-  if (/^[ -~]*$/.test(text)) return text.length
-  return text.replace(accent, '').replace(wideCharacter, '$&$&').length
+export function columns(rows: readonly (readonly string[])[], gap = 2, widest?: number): string[] {
+  return alignedRows(rows, { gap, widest, visibleText })
 }
 
 /** Ends a command that got more arguments than expected. */

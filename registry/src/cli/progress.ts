@@ -2,6 +2,7 @@
  * Shows the progress of long work in one line of standard error, which is overwritten and finally removed. Only at a
  * terminal, and only when the work takes more than a second.
  */
+import { ageText } from '../lib/age.ts'
 import { oneLine } from '../lib/one-line.ts'
 import { sizeText } from '../lib/size-text.ts'
 import type { Millis } from '../model.ts'
@@ -112,16 +113,10 @@ export class ProgressLine {
 }
 
 function amountText({ done, total, unit, elapsed }: Amount & { done: number; unit: string; elapsed: Millis }): string {
-  if (done === 0) return durationText(elapsed)
+  if (done === 0) return ageText(elapsed)
   const size = (number: number) => (unit === 'bytes' ? sizeText(number) : number.toLocaleString('en-US'))
   const noun = unit === 'bytes' ? '' : ` ${unit}`
-  if (total === undefined || done >= total) return `${size(done)}${noun}, ${durationText(elapsed)}`
+  if (total === undefined || done >= total) return `${size(done)}${noun}, ${ageText(elapsed)}`
   const left = (elapsed / done) * (total - done)
-  return `${size(done)} of ${size(total)}${noun}, ${Math.floor((done / total) * 100)}%, ${durationText(left)} left`
-}
-
-/** `3 s`, `12 min`. */
-function durationText(duration: Millis): string {
-  const seconds = Math.ceil(duration / 1_000)
-  return seconds < 100 ? `${seconds} s` : `${Math.round(seconds / 60)} min`
+  return `${size(done)} of ${size(total)}${noun}, ${Math.floor((done / total) * 100)}%, ${ageText(Math.max(1000, left))} left`
 }

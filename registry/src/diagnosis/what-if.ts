@@ -3,7 +3,7 @@
  * without a leader. Hosts that have failed or do not respond count as down already.
  */
 
-import { ageText, newestBackupTime } from '../api/backup-reports.ts'
+import { newestBackupTime } from '../api/backup-reports.ts'
 import { containerPhase } from '../api/container-meta.ts'
 import { catalogSpelling } from '../api/container-reports.ts'
 import { isOwnService } from '../api/entry-point.ts'
@@ -11,6 +11,7 @@ import { recoveryTimeText } from '../api/overview.ts'
 import { lossDurationText } from '../api/ownership.ts'
 import { readNetworks } from '../api/spanning-networks.ts'
 import type { WhatIfShape } from '../api/what-if-shape.ts'
+import { ageText } from '../lib/age.ts'
 import { count, listed, shortened } from '../lib/counts.ts'
 import { isLive, type Member, type Millis, privateNetworkService } from '../model.ts'
 import { majority } from '../raft/quorum.ts'

@@ -1,16 +1,14 @@
-/** How long ago something was, as people say it. Also runs in browsers. */
+/** How long something took, or how long ago something was, as people say it. Also runs in browsers. */
+import { count } from './counts.ts'
 
 const units = [
-  [86_400, 'day'],
-  [3_600, 'hour'],
-  [60, 'minute'],
-  [1, 'second'],
+  [86_400_000, 'day'],
+  [3_600_000, 'hour'],
+  [60_000, 'minute'],
 ] as const
 
-/** An age in words: "4 minutes". */
+/** Such as `90 seconds` or `3 days`: rounded down, in the largest unit of which there are at least two. */
 export function ageText(millis: number): string {
-  const seconds = Math.max(0, Math.round(millis / 1000))
-  const [length, name] = units.find(([least]) => seconds >= least) ?? [1, 'second']
-  const number = Math.floor(seconds / length)
-  return `${number} ${name}${number === 1 ? '' : 's'}`
+  const [length, name] = units.find(([each]) => millis >= 2 * each) ?? [1000, 'second']
+  return count(Math.floor(Math.max(0, millis) / length), name)
 }

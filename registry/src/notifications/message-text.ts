@@ -1,6 +1,7 @@
 /** A message in words: a title that fits a phone, and a text with a paragraph for each problem. */
+
 import { plannedWorkId } from '../api/plugin/planned-work.ts'
-import type { Millis } from '../model.ts'
+import { ageText } from '../lib/age.ts'
 import type { NotificationMessage, ProblemChange } from './notification-state.ts'
 
 interface MessageText {
@@ -42,20 +43,5 @@ const lineOf = ({ id, state, title }: ProblemChange) =>
 
 function historyOf({ state, since, until = since, times }: ProblemChange): string {
   const often = times > 1 ? `It occurred ${times} times.` : ''
-  return state === 'over' ? `It lasted ${durationText(until - since)}. ${often}`.trim() : often
-}
-
-const units = [
-  [86_400_000, 'day'],
-  [3_600_000, 'hour'],
-  [60_000, 'minute'],
-] as const
-
-/** `40 seconds`, `4 minutes`, `3 hours`: in the unit of which there are at least two. */
-function durationText(duration: Millis): string {
-  for (const [length, name] of units) {
-    if (duration >= 2 * length) return `${Math.round(duration / length)} ${name}s`
-  }
-  const seconds = Math.max(1, Math.round(duration / 1000))
-  return seconds === 1 ? '1 second' : `${seconds} seconds`
+  return state === 'over' ? `It lasted ${ageText(Math.max(1000, until - since))}. ${often}`.trim() : often
 }

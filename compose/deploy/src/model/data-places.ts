@@ -16,11 +16,6 @@ export const sharedWithHost = /^\/(etc\/.+|home\/[^/]+)$/
 export const isSystemPath = (path: string): boolean =>
   isNeverData(path) || [hostLogs, ...hostPaths].some((pattern) => pattern.test(path))
 
-export const quoted = (path: string): string => (/^[\w./-]+$/.test(path) ? path : `'${path.replaceAll("'", "'\\''")}'`)
-
 /** The host's directory that a volume with the option `bind` stands for. */
 export const deviceOf = ({ Driver, Options }: InspectedVolume): string | undefined =>
   Driver === 'local' && /\br?bind\b/.test(Options?.o ?? '') ? Options?.device : undefined
-
-export const sizeText = (bytes: number): string =>
-  bytes < 1e9 ? `${Math.ceil(bytes / 1e6)} MB` : `${(bytes / 1e9).toFixed(1)} GB`

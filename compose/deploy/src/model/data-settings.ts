@@ -7,10 +7,9 @@ import { nearestWord } from 'registry/nearest-word'
 import { type DataMode, type DataModes, dataModeNames } from './data-modes.ts'
 import { type DeclaredMount, dataKeyText, declaredMountsOf, isWritten } from './declared-mounts.ts'
 import { settingsKey } from './failover/project-settings.ts'
-import { union } from './lists.ts'
+import { listOf, union } from './lists.ts'
 import type { ComposeProject } from './placement/compose-project.ts'
 import { contains, mountsOf } from './placement/project-data.ts'
-import { listOf } from './placement/wording.ts'
 
 export const dataSettingsKey = `${settingsKey}.data`
 

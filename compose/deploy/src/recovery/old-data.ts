@@ -2,11 +2,12 @@
 
 import fs from 'node:fs'
 import { posix } from 'node:path'
+import { shellWord } from 'registry/shell-word'
 import { setAside } from '../helper/moves/renames.ts'
 import { placeOf } from '../helper/moves/survey.ts'
 import { mountListOf } from '../model/backups/mount-list.ts'
 import type { HostDataModes } from '../model/data-modes.ts'
-import { quoted, sharedWithHost } from '../model/data-places.ts'
+import { sharedWithHost } from '../model/data-places.ts'
 import type { ContainerSummary } from '../model/docker-shapes.ts'
 import { otherUsersOf } from '../model/failover/failover-plan.ts'
 import { isInUnit } from '../model/failover/failover-policy.ts'
@@ -51,7 +52,7 @@ export async function createOldPlace({ engine }: RecoveryContext, item: DataItem
   const oldVolume = posix.basename(posix.dirname(oldCopy))
   // Without Compose's labels, `down --volumes` leaves this volume alone.
   if (volume) await engine.volumes.create({ Name: oldVolume })
-  return { oldCopy, volume, removal: volume ? `docker volume rm ${oldVolume}` : `rm -r ${quoted(oldCopy)}` }
+  return { oldCopy, volume, removal: volume ? `docker volume rm ${oldVolume}` : `rm -r ${shellWord(oldCopy)}` }
 }
 
 /** Leaves nothing that could fail between the renames. Undefined if the item holds nothing. */

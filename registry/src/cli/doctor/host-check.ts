@@ -1,9 +1,11 @@
 /** Disk, files, clock, backups, and the exposure of the agent's API. */
+
 import type { ClockShape } from '../../client/client.ts'
 import { agentAddress } from '../../client/node/connect.ts'
 import { within } from '../../config/addresses/address-filters.ts'
 import { hostAddresses } from '../../config/addresses/host-addresses.ts'
 import { readableText } from '../../config/readable-text.ts'
+import { ageText } from '../../lib/age.ts'
 import { isPublicAddress } from '../../lib/ip.ts'
 import { agentLocation, isInContainer } from './agent-location.ts'
 import { problemsAbout } from './cluster-problems.ts'
@@ -66,7 +68,9 @@ export function judgeClocks(clocks: readonly ClockShape[]): Finding[] {
   // More than half of the servers are hardly wrong by the same time.
   const isOwn = wrong.length > clocks.length / 2 && clocks.length > 1
   const list = wrong
-    .map(({ Node, Ahead }) => `${Node} ${durationText(Math.abs(Ahead))} ${Ahead > 0 ? 'ahead' : 'behind'}`)
+    .map(
+      ({ Node, Ahead }) => `${Node} ${ageText(Math.round(Math.abs(Ahead)) * 1000)} ${Ahead > 0 ? 'ahead' : 'behind'}`,
+    )
     .join(', ')
   return [
     {
@@ -77,14 +81,6 @@ export function judgeClocks(clocks: readonly ClockShape[]): Finding[] {
       advice: `Run "timedatectl set-ntp true" on the host whose clock is wrong${isOwn ? ' (most likely this host)' : ''}. Certificate and token expiry depend on the correct time.`,
     },
   ]
-}
-
-function durationText(seconds: number): string {
-  return seconds < 120
-    ? `${Math.round(seconds)} s`
-    : seconds < 7200
-      ? `${Math.round(seconds / 60)} min`
-      : `${Math.round(seconds / 3600)} h`
 }
 
 /** Lowest sufficient limit of open files: each client and each check takes one for a while. */

@@ -1,8 +1,9 @@
 /** The newest backup of each service with data, and whether that backup is current and within reach. */
-import { ageText, newestBackupTime, overdueAt } from '../../api/backup-reports.ts'
+import { newestBackupTime, overdueAt } from '../../api/backup-reports.ts'
 import { type Answer, type ServiceBackupShape, worstFirst } from '../../api/overview.ts'
 import { shownText } from '../../api/secrets.ts'
 import { rfc3339Time } from '../../formats/go-time.ts'
+import { ageText } from '../../lib/age.ts'
 import { listed, shortened } from '../../lib/counts.ts'
 import type { Millis } from '../../model.ts'
 import type { ClusterState } from '../cluster-state.ts'

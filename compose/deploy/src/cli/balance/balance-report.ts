@@ -13,7 +13,7 @@ import {
   type TakeoverShortage,
   takeoverShortages,
 } from '../../model/balance/cluster-load.ts'
-import { listOf } from '../../model/placement/wording.ts'
+import { listOf } from '../../model/lists.ts'
 import { readClusterLoad } from '../../resources/cluster-load.ts'
 import type { Resources } from '../../resources/resources.ts'
 import { handoverCommand } from './handover-target.ts'

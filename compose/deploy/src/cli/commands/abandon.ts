@@ -5,7 +5,8 @@
 
 import { print } from 'registrator/print'
 import { abandonedCheckId } from 'registry/abandoned-hosts'
-import { ageText, type BackupReport, newestBackupTime } from 'registry/backup-reports'
+import { ageText } from 'registry/age'
+import { type BackupReport, newestBackupTime } from 'registry/backup-reports'
 import { nextIndex } from 'registry/client'
 import { entryService } from 'registry/entry-point'
 import { dataUnit } from 'registry/ownership'

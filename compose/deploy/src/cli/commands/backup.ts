@@ -1,11 +1,11 @@
 /** `docker rollcall backup`: makes, lists and deletes backups, and shows the password. */
 import { print } from 'registrator/print'
+import { sizeText } from 'registry/size-text'
 import type { Cluster } from '../../engine/cluster.ts'
 import { timeText } from '../../model/backups/backup-order.ts'
 import { type DataSet, readableTargets, repositoryNameOf } from '../../model/backups/recovery-plan.ts'
-import { sizeText } from '../../model/data-places.ts'
 import { messageOf, PluginError } from '../../model/errors.ts'
-import { listOf } from '../../model/placement/wording.ts'
+import { listOf } from '../../model/lists.ts'
 import { beginDeployment } from '../../operations/projects/deployment.ts'
 import type { BackupOutcome } from '../../recovery/backups/backup-runs.ts'
 import { readSettings, settingsVersion } from '../../resources/backups/backup-settings.ts'

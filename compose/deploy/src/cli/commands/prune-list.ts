@@ -1,6 +1,7 @@
 /** The list and the question of `docker rollcall prune`. Pure. */
+
+import { sizeText } from 'registry/size-text'
 import { timeText } from '../../model/backups/backup-order.ts'
-import { sizeText } from '../../model/data-places.ts'
 import { timeOfOldCopy } from '../../model/moves/move-paths.ts'
 import type { Leftover } from '../../recovery/cleanup/leftovers.ts'
 import { table } from './tables.ts'

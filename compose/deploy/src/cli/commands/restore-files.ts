@@ -7,15 +7,14 @@ import { resolve } from 'node:path'
 import { pipeline } from 'node:stream/promises'
 import { print } from 'registrator/print'
 import type { Millis } from 'registry/model'
+import { shellWord } from 'registry/shell-word'
 import type { Host } from '../../engine/hosts.ts'
 import { likeliestFirst } from '../../model/backups/backup-arrivals.ts'
 import { chooseBackups } from '../../model/backups/backup-choice.ts'
 import { type Backup, describeBackup } from '../../model/backups/backup-order.ts'
 import type { DataSet } from '../../model/backups/recovery-plan.ts'
-import { quoted } from '../../model/data-places.ts'
 import { messageOf, PluginError, Refusal } from '../../model/errors.ts'
-import { union } from '../../model/lists.ts'
-import { listOf } from '../../model/placement/wording.ts'
+import { listOf, union } from '../../model/lists.ts'
 import { listBackups, withAnyCopy } from '../../resources/backups/backup-list.ts'
 import type { RecoveryHosts } from '../../resources/backups/recovery-hosts.ts'
 import type { Resources } from '../../resources/resources.ts'
@@ -52,7 +51,11 @@ export async function fetchFiles(
       `no backup found for ${service}${dataHost && ` with the data of ${dataHost}`}. ${advice}.`,
     )
   }
-  const backup = chooseSnapshot(backups, at, `docker rollcall restore ${project} ${service} --to ${quoted(directory)}`)
+  const backup = chooseSnapshot(
+    backups,
+    at,
+    `docker rollcall restore ${project} ${service} --to ${shellWord(directory)}`,
+  )
   const capable = await recovery.capable()
   const host = capable.find(({ name }) => backup.copies.some(({ place }) => place === name)) ?? (capable[0] as Host)
   const client = await recovery.clientOf(host)

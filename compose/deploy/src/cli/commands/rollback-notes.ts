@@ -2,8 +2,8 @@
 
 import { mayHoldData } from '../../model/data-kinds.ts'
 import type { MountPoint } from '../../model/docker-shapes.ts'
+import { listOf } from '../../model/lists.ts'
 import { isAnonymousVolume } from '../../model/observed-record.ts'
-import { listOf } from '../../model/placement/wording.ts'
 import { namesIn } from '../../model/service-changes.ts'
 import { notesIn } from '../../model/service-notes.ts'
 import type { LockedProject } from '../../operations/projects/locked-project.ts'

@@ -1,6 +1,7 @@
 /** The tables that `plan` and `up` print. Pure. */
 
 import { isIPv6 } from 'node:net'
+import { alignedRows } from 'registry/aligned-rows'
 import { formatDuration } from 'registry/duration'
 import { siteUrls } from 'registry/entry-point'
 import { oneLine } from 'registry/one-line'
@@ -18,14 +19,8 @@ import type { UpdatePolicy } from '../../model/update-policy.ts'
 
 export function table(cells: readonly string[][]): string {
   const rows = cells.map((row) => row.map(oneLine))
-  const width = (column: number): number => Math.max(...rows.map((row) => row[column]?.length ?? 0))
-  return rows
-    .map((row) =>
-      row
-        .map((cell, column) => cell.padEnd(width(column)))
-        .join('   ')
-        .trimEnd(),
-    )
+  return alignedRows(rows, { gap: 3 })
+    .map((row) => row.trimEnd())
     .join('\n')
 }
 

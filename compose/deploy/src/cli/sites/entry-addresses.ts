@@ -2,7 +2,7 @@
 import { isIP, isIPv4 } from 'node:net'
 import { isInternetAddress } from 'rollcall-installer/lib/addresses'
 import type { VisitorNetwork } from '../../engine/visitor-network.ts'
-import { listOf } from '../../model/placement/wording.ts'
+import { listOf } from '../../model/lists.ts'
 import { isTunnelAddress } from '../access/members.ts'
 
 export interface EntryHost {

@@ -6,8 +6,7 @@
  */
 import { isIPv6 } from 'node:net'
 import { isInternetAddress } from 'rollcall-installer/lib/addresses'
-import { union } from '../../model/lists.ts'
-import { listOf } from '../../model/placement/wording.ts'
+import { listOf, union } from '../../model/lists.ts'
 import { addressesOf, type EntryPoint, recordTarget } from './entry-addresses.ts'
 import type { ClosedPort, Visit } from './visit.ts'
 

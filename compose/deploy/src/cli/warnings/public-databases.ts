@@ -10,10 +10,9 @@ import {
 import type { Cluster } from '../../engine/cluster.ts'
 import type { Labels } from '../../model/docker-shapes.ts'
 import { hasSchedule } from '../../model/jobs/job-labels.ts'
-import { union } from '../../model/lists.ts'
+import { listOf, union } from '../../model/lists.ts'
 import type { ComposeService } from '../../model/placement/compose-project.ts'
 import { isFollowing } from '../../model/placement/following-ports.ts'
-import { listOf } from '../../model/placement/wording.ts'
 import type { LocalProject } from '../commands/local-project.ts'
 import { HostAddresses } from './host-addresses.ts'
 

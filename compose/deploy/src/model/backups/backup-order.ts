@@ -1,8 +1,8 @@
 /** The backups of a project as the plugin lists them, and their order across repositories. Pure. */
-import { ageText } from 'registry/backup-reports'
+import { ageText } from 'registry/age'
 import { rfc3339Time } from 'registry/go-time'
 import type { Millis } from 'registry/model'
-import { sizeText } from '../data-places.ts'
+import { sizeText } from 'registry/size-text'
 import { type DataSet, repositoryNameOf } from './recovery-plan.ts'
 import { newestFirst, type Snapshot, type SnapshotFacts, sizeOf } from './snapshots.ts'
 

@@ -1,10 +1,10 @@
 /** What a project's record says about the failover of its services. Field names are stored; never rename them. Pure. */
 import type { Ownership } from 'registry/ownership'
 import { composeIdentity } from '../labels.ts'
+import { listOf } from '../lists.ts'
 import type { HostBinding } from '../placement/host-binding.ts'
 import type { PublishedPort } from '../placement/ports.ts'
 import { contains, type ProjectMount } from '../placement/project-data.ts'
-import { listOf } from '../placement/wording.ts'
 import type { ProjectRecord } from '../project-record.ts'
 
 export interface FailoverAssignment {

@@ -1,5 +1,5 @@
 /** Chooses a host for each container among the candidates of its group. Pure. */
-import { union } from '../lists.ts'
+import { listOf, union } from '../lists.ts'
 import { isHeldByTraefik, traefikPortRemedy } from '../sites/traefik-ports.ts'
 import { candidatesOf, causesOf, type Obstacle, previousHostsOf } from './candidates.ts'
 import { anchorOf, drainObstacleOf, isDrained, usesHardware } from './drained-hosts.ts'
@@ -7,7 +7,6 @@ import { type Group, replicaCountOf } from './groups.ts'
 import type { Anchor, Placement, PlacementInput, ReplicaHosts } from './placement-shapes.ts'
 import { clashOf, fixedPortsOf, type PublishedPort } from './ports.ts'
 import { networksOf } from './project-networks.ts'
-import { listOf } from './wording.ts'
 
 interface Assignment extends Omit<Placement, 'warnings'> {
   /** A warning for each service that leaves a host. */

@@ -1,8 +1,9 @@
 /** The hosts that satisfy all requirements of a group, or the explanation of why there are none. Pure. */
+
+import { listOf } from '../lists.ts'
 import { type Group, replicaCountOf, type Tie } from './groups.ts'
 import type { PlacementInput } from './placement-shapes.ts'
 import type { Requirement } from './requirements.ts'
-import { listOf } from './wording.ts'
 
 export type Obstacle = Pick<Requirement, 'reason' | 'remedy'>
 

@@ -12,9 +12,9 @@ import {
 import type { ContainerRequest, Labels } from '../docker-shapes.ts'
 import { hasSchedule } from '../jobs/job-labels.ts'
 import { composeIdentity } from '../labels.ts'
+import { listOf } from '../lists.ts'
 import type { ComposeProject, ComposeService } from './compose-project.ts'
 import type { Placement, PlacementInput } from './placement-shapes.ts'
-import { listOf } from './wording.ts'
 
 /** The runs of a scheduled job publish no ports. */
 export const followingPortsOf = (labels: Labels | undefined): Port[] =>

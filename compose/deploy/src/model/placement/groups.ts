@@ -1,4 +1,6 @@
 /** Divides a project into groups of services that must share a host. Pure. */
+
+import { listOf } from '../lists.ts'
 import type { ComposeService } from './compose-project.ts'
 import type { PlacementInput } from './placement-shapes.ts'
 import { localMountsOf, type Mount, sharesData } from './project-data.ts'
@@ -10,7 +12,7 @@ import {
   serviceOfContainer,
   type TunnelPolicy,
 } from './requirements.ts'
-import { describeData, listOf, readOnlyAdvice } from './wording.ts'
+import { describeData, readOnlyAdvice } from './wording.ts'
 
 export interface Group {
   services: string[]

@@ -1,10 +1,12 @@
 /** The hosts that a service can use, apart from ports and from the services that share its host. Pure. */
+
+import { listOf } from '../lists.ts'
 import type { ComposeService } from './compose-project.ts'
 import { architectureOf, isRoleConstraint, parseConstraint } from './constraints.ts'
 import type { HostFacts, PlacementInput } from './placement-shapes.ts'
 import type { Mount } from './project-data.ts'
 import { networksOf } from './project-networks.ts'
-import { describeData, listOf } from './wording.ts'
+import { describeData } from './wording.ts'
 
 export interface Requirement {
   /** `choice` is the user's label or constraint. */

@@ -1,10 +1,12 @@
 /** What a valid placement does differently from what the user may expect. Pure. */
+
+import { listOf } from '../lists.ts'
 import { isRoleConstraint } from './constraints.ts'
 import { type Group, replicaCountOf } from './groups.ts'
 import type { Placement, PlacementInput } from './placement-shapes.ts'
 import { networksOf } from './project-networks.ts'
 import { architecturesOf, labelledHostsOf } from './requirements.ts'
-import { describeData, listOf, readOnlyAdvice } from './wording.ts'
+import { describeData, readOnlyAdvice } from './wording.ts'
 
 export function warningsOf(input: PlacementInput, groups: readonly Group[], placed: Placement['services']): string[] {
   const { project, hosts } = input

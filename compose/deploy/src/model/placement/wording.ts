@@ -1,10 +1,6 @@
 /** Phrases that the reasons, conflicts and warnings of a placement share. */
 import type { Mount } from './project-data.ts'
 
-/** "a, b and c" */
-export const listOf = (names: Iterable<string>): string =>
-  [...new Set(names)].join(', ').replace(/, ([^,]*)$/, ' and $1')
-
 export function describeData({ kind, name }: Pick<Mount, 'kind' | 'name'>): string {
   if (kind === 'volume') return `the volume ${name}`
   if (kind === 'path') return `the path ${name}`

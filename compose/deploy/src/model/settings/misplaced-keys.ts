@@ -1,9 +1,8 @@
 /** Finds the `x-rollcall` keys in the Compose files that do not reach Rollcall. Compose's resolved project lacks these keys. Pure. */
 import { isDeepStrictEqual } from 'node:util'
 import { settingKeys, settingsKey, settingsKeySpellings } from '../failover/project-settings.ts'
-import { union } from '../lists.ts'
+import { listOf, union } from '../lists.ts'
 import type { ComposeProject } from '../placement/compose-project.ts'
-import { listOf } from '../placement/wording.ts'
 import { serviceLabels } from './known-labels.ts'
 
 /** One YAML document, as the user has written it. */

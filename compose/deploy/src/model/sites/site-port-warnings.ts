@@ -3,9 +3,8 @@
  * or publishes. Without a label for the port, Traefik gets the lowest of these ports. Pure.
  */
 import { typedTruth } from 'registry/typed-values'
-import { union } from '../lists.ts'
+import { listOf, union } from '../lists.ts'
 import type { ComposeService } from '../placement/compose-project.ts'
-import { listOf } from '../placement/wording.ts'
 import { exposedPortsOf, likelyHttpPort, publishedTargetsOf } from './http-ports.ts'
 import { portLabelOf, type SiteTarget, siteTargetsOf } from './site-labels.ts'
 

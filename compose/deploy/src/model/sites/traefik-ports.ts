@@ -1,11 +1,10 @@
 /** What to tell a user whose service publishes port 80 or 443, which Rollcall's Traefik uses on the entry hosts. Pure. */
 import { proxyContainer } from 'registry/entry-point'
-import { union } from '../lists.ts'
+import { listOf, union } from '../lists.ts'
 import type { ComposeService } from '../placement/compose-project.ts'
 import type { Group } from '../placement/groups.ts'
 import type { HostFacts, Placement, PlacementInput } from '../placement/placement-shapes.ts'
 import { clashOf, fixedPortsOf, type PublishedPort } from '../placement/ports.ts'
-import { listOf } from '../placement/wording.ts'
 import { likelyHttpPort } from './http-ports.ts'
 import { roleOf } from './service-roles.ts'
 import { isSite, siteTargetsOf } from './site-labels.ts'

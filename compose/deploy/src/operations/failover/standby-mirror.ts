@@ -1,5 +1,5 @@
 /** What the standby's mirror offers when the owner of a project's data is lost. Changes nothing. */
-import { ageText } from 'registry/backup-reports'
+import { ageText } from 'registry/age'
 import type { Millis } from 'registry/model'
 import { dataUnit } from 'registry/ownership'
 import type { Host } from '../../engine/hosts.ts'

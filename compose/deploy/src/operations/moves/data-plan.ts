@@ -2,10 +2,12 @@
 
 import { posix } from 'node:path'
 import { isNeverData } from 'registry/data-paths'
+import { shellWord } from 'registry/shell-word'
+import { sizeText } from 'registry/size-text'
 import type { Content, Place } from '../../helper/moves/survey.ts'
 import { dataKindOf, isLocalFuse, isNetworkFileSystem, updatesCtime } from '../../model/data-kinds.ts'
 import type { DataMode } from '../../model/data-modes.ts'
-import { deviceOf, hostLogs, quoted, sharedWithHost, sizeText } from '../../model/data-places.ts'
+import { deviceOf, hostLogs, sharedWithHost } from '../../model/data-places.ts'
 import type { InspectedVolume } from '../../model/docker-shapes.ts'
 import { oldCopyPath, stagingPath } from '../../model/moves/move-paths.ts'
 import type { MovedItem } from '../../model/moves/move-record.ts'
@@ -183,8 +185,8 @@ function copyConflictOf({ source, target, mounts }: DataPlanInput, mount: Survey
   const removal = volume
     ? `docker volume rm ${volume}`
     : to.mountPoint === to.path
-      ? `find ${quoted(to.path)} -mindepth 1 -delete`
-      : `rm -r ${quoted(to.path)}`
+      ? `find ${shellWord(to.path)} -mindepth 1 -delete`
+      : `rm -r ${shellWord(to.path)}`
   return `${refusal} If you no longer need that data, run \`${removal}\` on ${target}.`
 }
 
@@ -236,13 +238,13 @@ export const oldVolumeOf = ({ oldCopy = '' }: MovedItem): string => posix.basena
 
 /** The command that deletes the old copy of an item. */
 export const removalOf = (item: MovedItem): string =>
-  item.volume ? `docker volume rm ${oldVolumeOf(item)}` : `rm -r ${quoted(item.oldCopy ?? '')}`
+  item.volume ? `docker volume rm ${oldVolumeOf(item)}` : `rm -r ${shellWord(item.oldCopy ?? '')}`
 
 /** Where the old copy of an item is, and the command that puts it back. */
 export function restoreAdvice(item: MovedItem, isSetAside: boolean): string {
   const { title, volume, from, oldCopy = '' } = item
-  const place = quoted(from)
-  const old = quoted(oldCopy)
+  const place = shellWord(from)
+  const old = shellWord(oldCopy)
   if (volume && isAnonymousVolume(volume))
     return `${title} is in ${isSetAside ? old : place}. If its container is created again, copy the content into the new volume.`
   if (!isSetAside) return `${title} is in place.`

@@ -2,9 +2,11 @@
  * The data that a changed Compose file leaves behind. `up` finds and records that data, and `status` names it while it exists and nothing
  * mounts it. Only the check of a path starts a helper.
  */
+
+import { shellWord } from 'registry/shell-word'
 import { isWithin } from '../../helper/protocol.ts'
 import { dataKindOf } from '../../model/data-kinds.ts'
-import { deviceOf, isSystemPath, quoted } from '../../model/data-places.ts'
+import { deviceOf, isSystemPath } from '../../model/data-places.ts'
 import type { ContainerSummary } from '../../model/docker-shapes.ts'
 import { pathOnHost } from '../../model/host-paths.ts'
 import { composeIdentity } from '../../model/labels.ts'
@@ -110,7 +112,7 @@ export function formerDataText({ service, host, source, target }: ServiceFormerD
   const text = (title: string, recovery: string, removal: string): string =>
     `${service} no longer mounts ${title}, whose data stays on ${host}. To get the data back, ${recovery}. If you no longer need it, ${removal}.`
   if (isPath(source)) return text(`the path ${source}`, 'mount the former path again', `delete the path on ${host}`)
-  const removal = `volume rm ${quoted(source)}`
+  const removal = `volume rm ${shellWord(source)}`
   return target === undefined
     ? text(`the volume ${source}`, 'mount the volume again', `run "docker --context rollcall ${removal}"`)
     : text(

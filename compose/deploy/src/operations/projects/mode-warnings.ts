@@ -8,7 +8,7 @@ import {
   modeOfDeclared,
 } from '../../model/declared-mounts.ts'
 import { union } from '../../model/lists.ts'
-import { listOf } from '../../model/placement/wording.ts'
+import { listOf } from '../../model/lists.ts'
 import type { ModeChange } from './mode-changes.ts'
 import type { ProjectModel } from './project-planner.ts'
 

@@ -4,12 +4,12 @@
  */
 import { posix } from 'node:path'
 import { oneLine } from 'registry/one-line'
+import { shellWord } from 'registry/shell-word'
 import { containerRootOf } from '../../engine/container-root.ts'
 import { type ContainerOnHost, type Host, inspect } from '../../engine/hosts.ts'
 import { FileGroups } from '../../helper/files/file-groups.ts'
 import { ownerOnHost } from '../../helper/local-files.ts'
 import type { Owner } from '../../helper/protocol.ts'
-import { quoted } from '../../model/data-places.ts'
 import type { ContainerDetails } from '../../model/docker-shapes.ts'
 import { type ContainerUser, hasAccess, resolveUser, startsAsRoot } from '../../model/file-access.ts'
 import { pathOnHost } from '../../model/host-paths.ts'
@@ -105,14 +105,14 @@ function mountWarning(
   if (mount.isWritable && isMeantForWriting(mount, files)) {
     if (hasAccess(user, top, 'write')) return undefined
     const { uid, gid } = ownerOnHost({ uid: user.uid, gid: user.groups[0] ?? 0 }, mount.root)
-    return `${describe(top, 'write to')} Run "sudo chown -R ${uid}:${gid} ${quoted(mount.source)}" on ${host.name}, and restart ${service}. If ${service} only reads the path, mount the path with :ro.`
+    return `${describe(top, 'write to')} Run "sudo chown -R ${uid}:${gid} ${shellWord(mount.source)}" on ${host.name}, and restart ${service}. If ${service} only reads the path, mount the path with :ro.`
   }
   const localPathOf = (file: ContainerFile): string => posix.resolve(model.directory, mount.path, file.path)
   // A program needs neither hidden files, nor all files of the project directory, nor all that containers have written.
   const needed = mount.path === '.' ? [top] : files.filter(({ path }) => !/(^|\/)\./.test(path))
   const unreadable = needed.find((file) => !hasAccess(user, file, 'read') && localStats(localPathOf(file)))
   if (unreadable === undefined) return undefined
-  const local = quoted(localPathOf(unreadable))
+  const local = shellWord(localPathOf(unreadable))
   const bits = user.uid === unreadable.uid ? 'u' : user.groups.includes(unreadable.gid) ? 'g' : 'o'
   const command = unreadable.isDirectory ? `chmod -R ${bits}+rX ${local}` : `chmod ${bits}+r ${local}`
   return `${describe(unreadable, 'read')} Run "${command}" on this machine, run "up" again, and restart ${service}.`

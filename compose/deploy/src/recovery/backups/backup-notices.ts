@@ -1,5 +1,7 @@
 /** What the user should know about backups that succeed. Pure. */
-import { ageText, type BackupNotice } from 'registry/backup-reports'
+
+import { ageText } from 'registry/age'
+import type { BackupNotice } from 'registry/backup-reports'
 import type { Millis } from 'registry/model'
 import { isInFuture, timeText } from '../../model/backups/backup-order.ts'
 import { intervalText } from '../../model/backups/backup-policy.ts'

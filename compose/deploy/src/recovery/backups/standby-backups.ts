@@ -1,6 +1,6 @@
 /** The backups from which a standby would start its units. Runs in the worker. */
 import fs from 'node:fs'
-import { ageText } from 'registry/backup-reports'
+import { ageText } from 'registry/age'
 import { parseRfc3339 } from 'registry/go-time'
 import type { Millis } from 'registry/model'
 import { type BackupJob, repositoryNameOf } from '../../model/backups/recovery-plan.ts'

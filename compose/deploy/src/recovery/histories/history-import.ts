@@ -4,8 +4,8 @@
  */
 import fs from 'node:fs'
 import type { Millis } from 'registry/model'
+import { sizeText } from 'registry/size-text'
 import { type DataSet, repositoryNameOf } from '../../model/backups/recovery-plan.ts'
-import { sizeText } from '../../model/data-places.ts'
 import { messageOf } from '../../model/errors.ts'
 import type { RecoveryContext } from '../context.ts'
 import { flushFiles, removePaths } from '../programs.ts'

@@ -1,7 +1,7 @@
 /** Shares the worker's memory among the baselines of all projects. A full heap would end the process, and with it the rounds of every project. */
 import { freemem, totalmem } from 'node:os'
 import { getHeapStatistics } from 'node:v8'
-import { sizeText } from '../../model/data-places.ts'
+import { sizeText } from 'registry/size-text'
 
 export class NoMemoryForFiles extends Error {}
 

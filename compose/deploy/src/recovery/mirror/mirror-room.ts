@@ -1,7 +1,7 @@
 /** Tells whether the standby's disks can hold a round. Counts blocks and inodes, because a small file takes a whole block and an inode. */
 import fs from 'node:fs'
+import { sizeText } from 'registry/size-text'
 import { placeOf } from '../../helper/moves/survey.ts'
-import { sizeText } from '../../model/data-places.ts'
 import type { RecoveryContext } from '../context.ts'
 import { reserveOf } from '../programs.ts'
 import { blockSize } from '../trees/block-sums.ts'

@@ -1,7 +1,7 @@
 /** Holds the passes of a pause, because the pause must not wait for the network. What does not fit in memory goes to a file without a name. */
 import { randomBytes } from 'node:crypto'
 import fs from 'node:fs'
-import { sizeText } from '../../model/data-places.ts'
+import { sizeText } from 'registry/size-text'
 import type { RecoveryContext } from '../context.ts'
 
 /** The bytes themselves, or their place in the file. The chunks are joined only for sending, because that copy would lengthen the pause. */

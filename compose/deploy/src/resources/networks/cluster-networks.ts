@@ -14,7 +14,7 @@ import { PluginError, Refusal } from '../../model/errors.ts'
 import { placeholderPrefix } from '../../model/failover/failover-plan.ts'
 import { jobPlaceholderPrefix } from '../../model/jobs/job-plan.ts'
 import { projectLabel } from '../../model/labels.ts'
-import { listOf } from '../../model/placement/wording.ts'
+import { listOf } from '../../model/lists.ts'
 import { SerialQueues } from '../../model/serial-queues.ts'
 import type { Announcements, NetworkRegistry } from './network-registry.ts'
 import {

@@ -1,5 +1,7 @@
 /** The backups in the output of `plan`. */
-import { ageText, newestBackupTime } from 'registry/backup-reports'
+
+import { ageText } from 'registry/age'
+import { newestBackupTime } from 'registry/backup-reports'
 import { timeText } from '../../../model/backups/backup-order.ts'
 import { backupPolicyOf, intervalText } from '../../../model/backups/backup-policy.ts'
 import { dataSettingsOf } from '../../../model/data-settings.ts'
