@@ -113,7 +113,7 @@ export function moveFaultTests(cluster: DeployCluster, name = 'shop'): void {
   it('refuses a target without space, and undoes the move if the disk fills during the copy', async () => {
     const full = target
     hosts.type(full, `mkdir -p ${disk}; mount -t tmpfs -o size=2m none ${disk}`)
-    assertMentions(await cluster.refused(`${command()} --yes`), disk, '3 MB')
+    assertMentions(await cluster.refused(`${command()} --yes`), disk, '2 MB free')
     hosts.type(full, `mount -o remount,size=8m ${disk}`)
     const { code, output } = await interrupt('Stopping', () => hosts.type(full, `head -c 6M /dev/zero >${disk}/filler`))
     assert.notEqual(code, 0)
