@@ -1,4 +1,4 @@
-/** Records the types that the packages export. Applications in TypeScript import them, and nothing of them is left at run time. */
+/** Records the types that the npm package exports. Applications in TypeScript import them, and nothing of them is left at run time. */
 import { execFileSync } from 'node:child_process'
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -8,36 +8,21 @@ const root = join(import.meta.dirname, '../..')
 
 /** Writes `declarations/`, and `types.ts`, which compiles for as long as today's exports are compatible with them. */
 export async function recordTypes(folder: string): Promise<void> {
-  const { exports } = JSON.parse(readFileSync(join(root, 'registry/package.json'), 'utf8')) as {
-    exports: Record<string, string>
-  }
-  const modules = [
-    { specifier: '../library.ts', source: 'test/released/library.ts', check: 'Lost' },
-    ...Object.entries(exports).map(([name, path]) => ({
-      specifier: join('registry', name),
-      source: join('registry', path),
-      check: 'Unusable',
-    })),
+  const source = 'test/released/library.ts'
+  writeDeclarations([source], join(folder, 'declarations'))
+  const values = Object.keys(await import(join(root, source)))
+  const types = exportedTypes(join(root, source)).filter((name) => !values.includes(name))
+  const checks = values.map((name) => `NothingLost<Lost<typeof was.${name}, typeof now.${name}, '${name}'>>`)
+  const lines = [
+    '/** Made by record.ts: everything that can be imported from the library of this release. */',
+    `import type * as now from '../library.ts'`,
+    `import type { Lost, NothingLost } from '../signatures.ts'`,
+    `import type * as was from './declarations/test/released/library.js'`,
+    '',
+    `export type { ${types} } from '../library.ts'`,
+    `export type Values = [${checks.join(',\n')}]`,
   ]
-  writeDeclarations(
-    modules.map(({ source }) => source),
-    join(folder, 'declarations'),
-  )
-  const imports = [`import type { Lost, NothingLost, Unusable } from '../signatures.ts'`]
-  const checks: string[] = []
-  for (const [nth, { specifier, source, check }] of modules.entries()) {
-    const [was, now] = [`was${nth}`, `now${nth}`]
-    const values = Object.keys(await import(join(root, source)))
-    const types = exportedTypes(join(root, source)).filter((name) => !values.includes(name))
-    imports.push(`import type * as ${now} from '${specifier}'`)
-    imports.push(`import type * as ${was} from './declarations/${source.replace(/\.ts$/, '.js')}'`)
-    if (types.length > 0)
-      checks.push(`export type { ${types.map((name) => `${name} as ${name}${nth}`)} } from '${specifier}'`)
-    const each = values.map((name) => `NothingLost<${check}<typeof ${was}.${name}, typeof ${now}.${name}, '${name}'>>`)
-    checks.push(`export type Values${nth} = [${each.join(',\n')}]`)
-  }
-  const head = '/** Made by record.ts: everything that can be imported from the packages of this release. */'
-  writeFileSync(join(folder, 'types.ts'), [head, ...imports, '', ...checks, ''].join('\n'))
+  writeFileSync(join(folder, 'types.ts'), `${lines.join('\n')}\n`)
 }
 
 /** The declarations of the sources, and of the files that these refer to. */

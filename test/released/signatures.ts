@@ -10,9 +10,6 @@ type Opaque = AbortSignal | Uint8Array | ReadonlyMap<unknown, unknown> | Readonl
 type Primitive = string | number | bigint | boolean | symbol | null | undefined
 type Callable = (...args: never) => unknown
 
-/** Like `Lost`, for the private packages of the workspace: it is enough that today's value can be used as the released one. */
-export type Unusable<Was, Now, Path extends string> = [Now] extends [Was] ? never : Lost<Was, Now, Path>
-
 /** The paths at which a key, a member of a union or a signature of `Was` is missing in `Now`. Additions are no differences. */
 export type Lost<Was, Now, Path extends string, D extends Direction = 'out', Depth extends 0[] = []> =
   | (Depth['length'] extends 9

@@ -1,6 +1,6 @@
 /**
  * The public surface, read from the current code: commands with their flags, the agent's flags and keys, routes with their
- * parameters, environment variables, options of the other programs and scripts, Compose variables, exports of the packages.
+ * parameters, environment variables, options of the other programs and scripts, Compose variables, the npm package.
  */
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -51,7 +51,6 @@ export async function surfaceOf(): Promise<Surface> {
     scripts: scripts(),
     environment: environment(),
     compose: compose(),
-    exports: await exportsOf(),
     package: npmPackage(),
     names: names(),
   }
@@ -195,18 +194,6 @@ function compose(): Record<string, unknown> {
     ports: all(/^EXPOSE (.*)$/gm, image).flatMap((ports) => ports.split(' ')),
     folders: all(/^VOLUME \["(.*)"\]$/gm, image),
   }
-}
-
-async function exportsOf(): Promise<Record<string, string[]>> {
-  const { exports } = JSON.parse(readFileSync(join(root, 'registry/package.json'), 'utf8')) as {
-    exports: Record<string, string>
-  }
-  const found: Record<string, string[]> = {}
-  for (const path of Object.keys(exports)) {
-    const name = `registry/${path.slice(2)}`
-    found[name] = Object.keys(await import(name)).sort()
-  }
-  return found
 }
 
 /** The commands and entry points of the npm package. `signatures.ts` compares the types of its library. */

@@ -1,2 +1,0 @@
-export declare function applicationDigest(application: string): string
-export declare const isComposeApplication: (application: string) => boolean

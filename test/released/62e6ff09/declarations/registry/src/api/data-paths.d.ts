@@ -1,2 +1,0 @@
-export declare const isNeverData: (path: string) => boolean
-export declare const defaultDataDirectory: (project: string) => string

@@ -1,2 +1,0 @@
-export declare const rollcallVersion: string
-export declare const consulVersion: string

@@ -1,2 +1,0 @@
-export declare const witnessKey: (host: string) => string
-export declare const witnessMark = 'witness'

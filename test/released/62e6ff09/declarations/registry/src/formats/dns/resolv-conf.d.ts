@@ -1,2 +1,0 @@
-export declare function nameservers(text: string): string[]
-export declare const relayOf: (file: string) => string

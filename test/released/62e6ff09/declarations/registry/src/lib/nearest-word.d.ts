@@ -1,1 +1,0 @@
-export declare function nearestWord(word: string, among: readonly string[]): string | undefined

@@ -1,2 +1,0 @@
-export declare function sizeText(bytes: number): string
-export declare function memoryText(bytes: number): string

@@ -1,2 +1,0 @@
-export declare function decodeTextFile(bytes: Uint8Array, file?: string): string
-export declare function lineAt(text: string, at: number): number
