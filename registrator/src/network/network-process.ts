@@ -119,16 +119,31 @@ export async function runNetwork(options: NetworkOptions, client: Client, log: L
     pause: pauseUnlessStopped,
     onSuspicion: () => outages.follow(),
   })
+  await runRounds(network, monitor, log, stopped.signal)
+  if (tools.hasUserspaceTunnel && !(await context.docker.isServing())) await pause(shutdownDelay)
+  await stop(containers, tools)
+  if (hasNewToken())
+    throw new Error(`a token has appeared in ${options.tokenFile}; exiting so that the container restarts and uses it`)
+  return []
+}
+
+/** Runs one round after the other, and waits longer after each failure. */
+async function runRounds(
+  network: PrivateNetwork,
+  monitor: InterfaceMonitor,
+  log: Log,
+  stopped: AbortSignal,
+): Promise<void> {
   let last = ''
-  for (let failures = 0; !stopped.signal.aborted;) {
+  for (let failures = 0; !stopped.aborted;) {
     try {
       const hasChanged = monitor.takeChange()
-      await network.round(AbortSignal.any([stopped.signal, monitor.signal]), hasChanged)
+      await network.round(AbortSignal.any([stopped, monitor.signal]), hasChanged)
       if (last !== '') log('info', 'the private network is working again')
       last = ''
       failures = 0
     } catch (error) {
-      if (stopped.signal.aborted) break
+      if (stopped.aborted) break
       if (monitor.signal.aborted) continue
       const { message } = error as Error
       if (message !== last) log('error', `cannot update the private network, retrying: ${message}`)
@@ -138,14 +153,9 @@ export async function runNetwork(options: NetworkOptions, client: Client, log: L
         .catch((reason) =>
           log('error', `cannot maintain the private network without the agent: ${(reason as Error).message}`),
         )
-      await pauseUnlessStopped(Math.min(retryMin * 2 ** failures++, retryMax))
+      await pause(Math.min(retryMin * 2 ** failures++, retryMax), undefined, { signal: stopped }).catch(() => {})
     }
   }
-  if (tools.hasUserspaceTunnel && !(await context.docker.isServing())) await pause(shutdownDelay)
-  await stop(containers, tools)
-  if (hasNewToken())
-    throw new Error(`a token has appeared in ${options.tokenFile}; exiting so that the container restarts and uses it`)
-  return []
 }
 
 async function runAction(

@@ -235,14 +235,15 @@ export class Agent implements AgentApi {
 
     const { acl } = this
     const expectServer = serverExpectation(options)
-    const read = (freshness: Freshness) => this.read(freshness)
     const write = (command: Command, tokenKey?: string) => this.write(command, tokenKey)
     this.logins = new Logins({ io, store, acl, datacenter, forward, replication, rpc })
     this.notices = new NoticeBoard({ io, view: store, node: name, replication, acl, write })
     this.containerReport = new ContainerReportSync({ io, view: store, node: name, replication, acl, write })
+    const shared = { io, deadlines, rpc, forward, replication, datacenter, acl, view: store }
     const datacenters = new DatacenterRouter({
-      ...{ io, deadlines, rpc, datacenter, server, servers, acl },
-      view: store,
+      ...shared,
+      server,
+      servers,
       wan: () => pools.members('wan'),
       hold: options.rpcHold,
       queries: () => this.queries,
@@ -251,8 +252,9 @@ export class Agent implements AgentApi {
     this.datacenters = datacenters
     this.queries = new Queries({ io, view: () => store, datacenter, datacenters })
     this.coordinates = new Coordinates({
-      ...{ io, deadlines, rpc, forward, replication, datacenter, acl, authorize, servers },
-      view: store,
+      ...shared,
+      authorize,
+      servers,
       node: name,
       lan: pools.lan.gossip,
       wan: pools.wan?.gossip,
@@ -266,14 +268,7 @@ export class Agent implements AgentApi {
       services: () => localState.services(),
       gossip: (fire) => pools.lan.fire(fire),
     })
-    this.#antiEntropy = new AntiEntropy({
-      ...{ io, deadlines, replication, server, read, write, acl },
-      ...{ view: store, local: localState },
-      node: nodeDefinition(options, nodeFile.id),
-      outputInterval: options.checkUpdateInterval,
-      hasCertificateEnded: () => this.#protection?.hasCertificateEnded === true,
-      report: (tag) => pools.lan.setTag('sync', tag),
-    })
+    this.#antiEntropy = this.#openAntiEntropy()
     this.#ownNotices = new OwnNotices({
       ...{ clock: io.clock, notices: this.notices, acl, logins: this.logins },
       refusedWrites: () => this.#antiEntropy.refusedWrites,
@@ -283,18 +278,9 @@ export class Agent implements AgentApi {
     const own = { io, deadlines, node: name, view: store, antiEntropy: this.#antiEntropy, replication, lan: pools.lan }
     this.containers = new ContainerGuard({ ...own, local: localState, bootId: options.bootId })
     this.names = new ContainerNames({ ...own, acl, write, guard: this.containers })
-    this.#server =
-      replica &&
-      new ServerRole({
-        ...{ io, deadlines, rpc, nodeFile, store, replica, replication, forward, pools, acl, datacenters, read },
-        agent: options,
-        ...{ restart, lastLeaderAt },
-      })
+    this.#server = replica && this.#openServerRole(replica, lastLeaderAt)
     const { leaderLoop } = this.#server ?? {}
-    const operator = new Operator({
-      ...{ expectServer, forward, replication, rpc, pools, datacenter, replica, leaderLoop },
-      ...{ self: name, view: store, clock: io.clock },
-    })
+    const operator = new Operator({ ...shared, expectServer, pools, replica, leaderLoop, self: name, clock: io.clock })
     this.operator = operator
     const members = () => pools.members('lan')
     this.resources = new Resources({ clock: io.clock, rpc, node: name, datacenter, members })
@@ -304,6 +290,45 @@ export class Agent implements AgentApi {
     this.security = this.#protection ?? unprotected()
     this.suspects = this.#openSuspectedHosts()
     this.dns = new DnsAccess(this, io.log)
+  }
+
+  #openAntiEntropy(): AntiEntropy {
+    const options = this.#options
+    return new AntiEntropy({
+      io: this.#io,
+      deadlines: this.#deadlines,
+      replication: this.#replication,
+      server: options.server,
+      read: (freshness: Freshness) => this.read(freshness),
+      write: (command: Command, tokenKey?: string) => this.write(command, tokenKey),
+      acl: this.acl,
+      view: this.#store,
+      local: this.#localState,
+      node: nodeDefinition(options, this.#nodeFile.id),
+      outputInterval: options.checkUpdateInterval,
+      hasCertificateEnded: () => this.#protection?.hasCertificateEnded === true,
+      report: (tag) => this.#pools.lan.setTag('sync', tag),
+    })
+  }
+
+  #openServerRole(replica: NonNullable<OpenedState['replica']>, lastLeaderAt: Millis): ServerRole {
+    return new ServerRole({
+      io: this.#io,
+      deadlines: this.#deadlines,
+      rpc: this.#rpc,
+      nodeFile: this.#nodeFile,
+      store: this.#store,
+      replica,
+      replication: this.#replication,
+      forward: this.#forward,
+      pools: this.#pools,
+      acl: this.acl,
+      datacenters: this.datacenters,
+      read: (freshness: Freshness) => this.read(freshness),
+      agent: this.#options,
+      restart: this.#restart.resolve,
+      lastLeaderAt,
+    })
   }
 
   #openSuspectedHosts(): SuspectedHosts {
