@@ -90,12 +90,12 @@ describe("the store of the previous release and today's", () => {
     )
   })
 
-  it('reach the same state when they replay a log that was written at a lower level', () => {
+  it('reach the same state when they replay a log that was written at a lower level', async () => {
     const commands = fc.array(
       anyCommand.filter(({ type }) => type !== 'level.set'),
       { maxLength: 60 },
     )
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer({ min: firstFormat, max: level - 1 }), commands, (lowerLevel, written) => {
         const log: Command[] = [
           ...(lowerLevel > firstFormat ? [{ type: 'level.set', level: lowerLevel } as const] : []),

@@ -1,14 +1,12 @@
 /**
- * The plugin's only check of a host's release. All other code assumes that each host has at least `minimumRelease`. The commands that show the
+ * The plugin's only check of a host's release. All other code assumes that each host has at least the previous release. The commands that show the
  * cluster, and those that upgrade or remove a host, skip the check.
  */
+import { isTooOld, previousRelease } from 'rollcall-installer/lib/upgrade-check'
 import { Refusal } from '../model/errors.ts'
 import type { Host, Hosts } from './hosts.ts'
 
-const minimumRelease = '0.9.0'
-
-export const isSupported = ({ release = minimumRelease }: Host): boolean =>
-  release.localeCompare(minimumRelease, 'en', { numeric: true }) >= 0
+export const isSupported = ({ release }: Host): boolean => release === undefined || !isTooOld(release)
 
 /** A host that is down gets no request, so its release does not matter. @throws Refusal */
 export async function requireSupportedHosts(hosts: Hosts): Promise<void> {
@@ -22,5 +20,5 @@ export const unsupportedHostTexts = (hosts: readonly Host[]): string[] =>
     .filter((host) => !isSupported(host))
     .map(
       ({ name, release }) =>
-        `${name} runs Rollcall ${release}, but this plugin needs ${minimumRelease} or later. Run "docker rollcall host upgrade ${name}".`,
+        `${name} runs Rollcall ${release}, but this plugin needs ${previousRelease.version} or later. Run "docker rollcall host upgrade ${name}".`,
     )

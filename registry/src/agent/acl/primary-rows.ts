@@ -13,7 +13,7 @@ export function roleOf(json: AclRoleShape): AclRoleDefinition {
   return { id: json.ID, name: json.Name, description: json.Description, ...grantsOf(json) }
 }
 
-export function grantsOf({ Policies, ServiceIdentities, NodeIdentities, TemplatedPolicies }: AclGrantsShape): Grants {
+function grantsOf({ Policies, ServiceIdentities, NodeIdentities, TemplatedPolicies }: AclGrantsShape): Grants {
   const templatedPolicies = (TemplatedPolicies ?? []).map(({ TemplateName, TemplateVariables, Datacenters }) => ({
     template: TemplateName,
     name: TemplateVariables?.name ?? '',

@@ -1,15 +1,42 @@
 /** The plans, roles and permits of the failover on one host. Every call is asynchronous, so that a stalled disk holds up no heartbeat. */
 
 import fs from 'node:fs/promises'
+import type { Index, Millis } from 'registry/model'
 import * as z from 'zod/mini'
+import type { EmptyDirectory } from '../../helper/moves/empty-directories.ts'
 import { migratedPlan, type StoredPlan } from '../../migrations/failover-plans.ts'
 import { migratedRole, type StoredContainerIds } from '../../migrations/failover-roles.ts'
 import { jsonFileIn, recoveryDirectory } from '../../model/backups/recovery-plan.ts'
 import { type FailoverPlan, permitPathOf, planFormat } from '../../model/failover/failover-plan.ts'
+import type { SavedRole } from '../../model/failover/ownership-machine.ts'
 import { union } from '../../model/lists.ts'
 import { storedFormat, storedJson } from '../../model/stored-json.ts'
 import { writeAtomically } from './atomic-write.ts'
-import type { UnitState } from './role-file.ts'
+
+/** Field names are stored; never rename them. */
+export interface UnitState extends SavedRole {
+  plan: string
+  containerIds: string[]
+  /** The names of the containers that did not run when this host last looked. */
+  stopped?: string[] | undefined
+  /** Set from the first stop of a handover. A write at this index of the key may still pass the unit on. */
+  handoverIndex?: Index | undefined
+  /** Whether the standby has changed under this plan. */
+  hasOtherStandby?: true | undefined
+  /** How often the owner has changed under this plan. */
+  swaps: number
+  /** The time of the backup from which this host's container has started. */
+  backupAt: Millis
+  /** When the other host's last promised time has ended, by the wall clock. Missing while a promise holds. */
+  writesEnd?: Millis | undefined
+  /** The epochs in which a takeover has restored the data, and has created the container. */
+  restoredIn?: number | undefined
+  createdIn?: number | undefined
+  /** Set from the restore of the data until the new containers may start. */
+  emptyDirectories?: EmptyDirectory[] | undefined
+  /** Set while the kernel may have a table for the service. */
+  hasFence?: true | undefined
+}
 
 type StoredRole = Omit<UnitState, 'containerIds'> & StoredContainerIds
 

@@ -1,35 +1,7 @@
-/** Keeps this host's state for one unit on the disk, and knows how much of that state a restarted process would find. */
-import type { Index, Millis } from 'registry/model'
-import type { EmptyDirectory } from '../../helper/moves/empty-directories.ts'
 import { type FailoverPlan, unitNameOf } from '../../model/failover/failover-plan.ts'
 import type { SavedRole } from '../../model/failover/ownership-machine.ts'
 import { SerialQueues } from '../../model/serial-queues.ts'
-import type { FailoverFiles } from './failover-files.ts'
-
-/** Field names are stored; never rename them. */
-export interface UnitState extends SavedRole {
-  plan: string
-  containerIds: string[]
-  /** The names of the containers that did not run when this host last looked. */
-  stopped?: string[] | undefined
-  /** Set from the first stop of a handover. A write at this index of the key may still pass the unit on. */
-  handoverIndex?: Index | undefined
-  /** Whether the standby has changed under this plan. */
-  hasOtherStandby?: true | undefined
-  /** How often the owner has changed under this plan. */
-  swaps: number
-  /** The time of the backup from which this host's container has started. */
-  backupAt: Millis
-  /** When the other host's last promised time has ended, by the wall clock. Missing while a promise holds. */
-  writesEnd?: Millis | undefined
-  /** The epochs in which a takeover has restored the data, and has created the container. */
-  restoredIn?: number | undefined
-  createdIn?: number | undefined
-  /** Set from the restore of the data until the new containers may start. */
-  emptyDirectories?: EmptyDirectory[] | undefined
-  /** Set while the kernel may have a table for the service. */
-  hasFence?: true | undefined
-}
+import type { FailoverFiles, UnitState } from './failover-files.ts'
 
 export class RoleFile {
   /** The caller changes this object. */

@@ -9,8 +9,8 @@ import { lossText, type Ownership, oldestAllowedData, takeoversMax } from 'regis
 import { unitNameOf } from '../../model/failover/failover-plan.ts'
 import { timing } from '../../model/failover/ownership-machine.ts'
 import type { FailoverContext } from '../context.ts'
+import type { UnitState } from './failover-files.ts'
 import type { FailoverParts, UnitServices } from './failover-parts.ts'
-import type { UnitState } from './role-file.ts'
 
 type TakeoverParts = Pick<FailoverParts, 'plan' | 'key' | 'file' | 'containers' | 'shares'> & {
   services: Pick<UnitServices, 'callWorker' | 'hosts'>

@@ -11,8 +11,8 @@ import type { Facts } from '../../model/failover/ownership-machine.ts'
 import { composeIdentity, projectLabel, takeoverLabel } from '../../model/labels.ts'
 import { union } from '../../model/lists.ts'
 import type { FailoverContext } from '../context.ts'
+import type { UnitState } from './failover-files.ts'
 import { restoreTags } from './placeholder.ts'
-import type { UnitState } from './role-file.ts'
 
 /** At a shutdown, Docker stops the service and this process at about the same time. */
 const stopDelay: Millis = 1500

@@ -4,7 +4,7 @@ import { type FailoverPlan, fixedAddressesOf, unitNameOf } from '../../model/fai
 import { timing } from '../../model/failover/ownership-machine.ts'
 import type { FailoverContext } from '../context.ts'
 import type { BackgroundSteps } from './background-steps.ts'
-import type { UnitState } from './role-file.ts'
+import type { UnitState } from './failover-files.ts'
 
 /** How often an unchanged fence is set again, because a reload of the firewall removes the table. */
 const repairIntervals = { closed: 1000, open: 5000 }

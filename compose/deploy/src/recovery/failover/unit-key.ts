@@ -6,7 +6,7 @@ import { type FailoverPlan, unitNameOf } from '../../model/failover/failover-pla
 import type { OwnershipMachine } from '../../model/failover/ownership-machine.ts'
 import type { FailoverContext } from '../context.ts'
 import { timeLimit, type WithAgent } from '../local-agent.ts'
-import type { UnitState } from './role-file.ts'
+import type { UnitState } from './failover-files.ts'
 import type { RunningHosts } from './running-hosts.ts'
 
 export interface KeyWrite {
