@@ -89,7 +89,13 @@ function manifest(commands: readonly string[]): object {
   const own = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
   const { name, version, description, keywords, license, type, engines } = own
   return {
-    ...{ name, version, description, keywords, license, type, engines },
+    name,
+    version,
+    description,
+    keywords,
+    license,
+    type,
+    engines,
     bin: Object.fromEntries(commands.map((command) => [command, `bin/${command}.cjs`])),
     exports: { './client': { types: './client.d.ts', default: './client.js' }, './package.json': './package.json' },
   }

@@ -22,7 +22,11 @@ interface ProxyRequest extends ProxyAddress {
 export async function requestProxy(request: ProxyRequest): Promise<IncomingMessage> {
   const { host, port, site, path, timeout, isHttps, headers } = request
   const options: RequestOptions = {
-    ...{ host, port, path, agent: false, signal: AbortSignal.timeout(timeout) },
+    host,
+    port,
+    path,
+    agent: false,
+    signal: AbortSignal.timeout(timeout),
     headers: { Host: site, 'User-Agent': 'rollcall-entry', ...headers },
     ...(isHttps && { servername: site, rejectUnauthorized: false }),
   }

@@ -63,13 +63,18 @@ export class HealthMonitor {
     const alive = new Set(members.filter(({ Status }) => Status === 1).map(({ Name }) => Name))
     const largest = this.#largestPackets
     const result = peerReachability({
-      ...{ others, peers: kernel.tunnel?.peers ?? [], foreign, alive, largest, mtu, now: now() / 1000, timeText },
-      ...{
-        before: this.#last?.liveness,
-        paths: paths?.statuses,
-        lacksNames: needsDockerDns && this.#placeholder.lacksNames,
-        otherWarnings: warnings,
-      },
+      others,
+      peers: kernel.tunnel?.peers ?? [],
+      foreign,
+      alive,
+      largest,
+      mtu,
+      now: now() / 1000,
+      timeText,
+      before: this.#last?.liveness,
+      paths: paths?.statuses,
+      lacksNames: needsDockerDns && this.#placeholder.lacksNames,
+      otherWarnings: warnings,
     })
     const isStable = result.status === 'passing' && others.every(({ host }) => largest.has(host))
     this.#last = { ...result, alive, isStable }

@@ -49,7 +49,14 @@ export async function runNetwork(options: NetworkOptions, client: Client, log: L
   const hadToken = hasToken(options)
   const isProtected = hadToken || Boolean(process.env.CONSUL_HTTP_TOKEN)
   const context: NetworkContext = {
-    ...{ client, docker: new DockerNetwork(process.env.DOCKER_HOST), tools, log, port, mtu, privateKeyFile, dns },
+    client,
+    docker: new DockerNetwork(process.env.DOCKER_HOST),
+    tools,
+    log,
+    port,
+    mtu,
+    privateKeyFile,
+    dns,
     tunnel,
     projectRefusal: options.projects.length > 0 && !isProtected ? openClusterText : undefined,
     // Without such networks, a witness forwards no port, and no plugin finds it suitable for a project.
@@ -73,8 +80,11 @@ export async function runNetwork(options: NetworkOptions, client: Client, log: L
       const deployed = isProtected ? containers.observer.deployedProjects : []
       return deployed && [...new Set([...projects, ...deployed])]
     },
-    ...{ engine: dockerEngine(process.env.DOCKER_HOST, undefined, ['create']), agent: client.agent, log },
-    ...{ clock: () => performance.now(), wallClock: Date.now },
+    engine: dockerEngine(process.env.DOCKER_HOST, undefined, ['create']),
+    agent: client.agent,
+    log,
+    clock: () => performance.now(),
+    wallClock: Date.now,
   })
   const onLookup = (lookup: Lookup) => reporter.noteLookup(lookup)
   const suspectedHosts = new SuspectedHosts()
@@ -85,7 +95,10 @@ export async function runNetwork(options: NetworkOptions, client: Client, log: L
     onLookup,
   })
   const outages = new OutageMonitor({
-    ...{ health, log, pause, probe: isAnsweredOnce },
+    health,
+    log,
+    pause,
+    probe: isAnsweredOnce,
     isSuspected: (host) => suspectedHosts.has(host),
     onChange: coalesced(() => network.followOutages().catch(context.wake)),
   })

@@ -270,7 +270,10 @@ export class Agent implements AgentApi {
     })
     this.#antiEntropy = this.#openAntiEntropy()
     this.#ownNotices = new OwnNotices({
-      ...{ clock: io.clock, notices: this.notices, acl, logins: this.logins },
+      clock: io.clock,
+      notices: this.notices,
+      acl,
+      logins: this.logins,
       refusedWrites: () => this.#antiEntropy.refusedWrites,
       diskWrites: Object.values(replica?.metrics.save ?? {}),
     })

@@ -97,7 +97,10 @@ export class ContainerReportSync implements ContainerReportApi {
     if (isSame) this.#equalReport = stored
     if ((isSame && isCurrent) || view.node(node).value === undefined) return undefined
     return {
-      ...{ type: 'containers.update', node, projects, removed: [...known.keys()] },
+      type: 'containers.update',
+      node,
+      projects,
+      removed: [...known.keys()],
       containers: changed.slice(0, containersPerWrite),
       isConfirmed: isCurrent || changed.length <= containersPerWrite,
     }

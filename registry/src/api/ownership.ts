@@ -162,16 +162,20 @@ export const awaitsFirstData = ({ reason }: Pick<Ownership, 'reason'>): boolean 
   reason.endsWith(noDataReason('')) || reason.endsWith(noBackupReason(''))
 
 const fieldTypes = {
-  ...{ serial: 'number', epoch: 'number', changedAt: 'number', takeovers: 'object' },
-  ...{ plan: 'string', owner: 'string', standby: 'string', reason: 'string' },
-  ...{
-    isExclusive: 'boolean',
-    isArmed: 'boolean',
-    isSuspended: 'boolean',
-    isStarting: 'boolean',
-    isLossless: 'boolean',
-    isReturn: 'boolean',
-  },
+  serial: 'number',
+  epoch: 'number',
+  changedAt: 'number',
+  takeovers: 'object',
+  plan: 'string',
+  owner: 'string',
+  standby: 'string',
+  reason: 'string',
+  isExclusive: 'boolean',
+  isArmed: 'boolean',
+  isSuspended: 'boolean',
+  isStarting: 'boolean',
+  isLossless: 'boolean',
+  isReturn: 'boolean',
 }
 const takeoverTypes = {
   from: 'string',
@@ -248,8 +252,14 @@ export const ownershipText = (ownership: Ownership, now: Millis): string =>
 /** The ownership after a takeover. */
 export const withSwappedHosts = (ownership: Ownership): Ownership => ({
   ...ownership,
-  ...{ owner: ownership.standby, standby: ownership.owner, epoch: ownership.epoch + 1 },
-  ...{ isArmed: false, isStarting: true, isLossless: false, isReturn: false, reason: '' },
+  owner: ownership.standby,
+  standby: ownership.owner,
+  epoch: ownership.epoch + 1,
+  isArmed: false,
+  isStarting: true,
+  isLossless: false,
+  isReturn: false,
+  reason: '',
   lossLimit: undefined,
 })
 

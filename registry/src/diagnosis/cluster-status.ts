@@ -97,7 +97,10 @@ function* describe(
       Text: plainText(eventSentence(event), now),
     })),
     MissingNames: listedMissingNames(state).map(({ name, times, since, hosts, why, asked }) => ({
-      ...{ Name: plainText(name), Times: times, Since: rfc3339Time(since), Nodes: hosts },
+      Name: plainText(name),
+      Times: times,
+      Since: rfc3339Time(since),
+      Nodes: hosts,
       Text: plainText([why(), ' ', asked], now),
     })),
     Backup: backupShape(facts),

@@ -87,7 +87,11 @@ function missingName(
   const since = Math.min(...askings.map(({ notice }) => notice.since))
   const often = times < 10 ? 'at least once' : `at least ${count(times, 'time')}`
   return {
-    ...{ name, wanted, lacking, times, since },
+    name,
+    wanted,
+    lacking,
+    times,
+    since,
     hosts: askings.map(({ host }) => host),
     isPersistent: askings.some(({ notice }) => notice.facts.persistent === 'true'),
     asked: phrase`Queried ${often} since ${time(since)} by ${shortened(askings.flatMap(clientsOf))}.`,

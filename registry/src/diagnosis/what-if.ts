@@ -89,7 +89,11 @@ export function* whatIfSteps(
     ...gone.filter((host) => !(host.isSilent && isTakenOver(host, state))).flatMap(deploymentText),
   ]
   yield {
-    ...{ Hosts, Mistakes: errors(asked, state, hidesHosts(view)), Services, Servers, Locks },
+    Hosts,
+    Mistakes: errors(asked, state, hidesHosts(view)),
+    Services,
+    Servers,
+    Locks,
     Consequences: consequences.map((each) => ({ ...each, Text: plainText(each.Text) })),
     ResultsFilteredByACLs: hidesRows(view),
   }

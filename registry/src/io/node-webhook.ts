@@ -61,7 +61,9 @@ export class WebhookSender {
     const options: RequestOptions = {
       method: payload.method ?? 'POST',
       headers: {
-        ...{ 'User-Agent': 'rollcall', ...payload.headers, ...headers },
+        'User-Agent': 'rollcall',
+        ...payload.headers,
+        ...headers,
         'Content-Length': Buffer.byteLength(payload.body),
       },
       // Messages are rare: a kept connection would be closed by then.

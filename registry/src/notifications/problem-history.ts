@@ -163,8 +163,18 @@ export class ProblemHistory {
 
   #begin(now: Millis, wall: Millis, problem: ReportedProblem, ends: number): void {
     this.#episodes.set(problem.id, {
-      ...{ problem, since: now, sinceWall: wall, isThere: true, isListed: true },
-      ...{ changed: now, statusSince: now, comings: 1, ends, isOver: false, wasReported: false, isDisputed: false },
+      problem,
+      since: now,
+      sinceWall: wall,
+      isThere: true,
+      isListed: true,
+      changed: now,
+      statusSince: now,
+      comings: 1,
+      ends,
+      isOver: false,
+      wasReported: false,
+      isDisputed: false,
     })
   }
 }

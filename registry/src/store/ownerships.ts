@@ -26,8 +26,13 @@ export function takeoverRows(view: KeyReads): DeploymentRow[] {
     return takeovers.map((takeover) => {
       const { from, to, at, index } = takeover
       const deployment: DeploymentShape = {
-        ...{ Project, Action: 'failover', By: '', StartedAt: rfc3339Time(at), EndedAt: rfc3339Time(at) },
-        ...{ Result: 'succeeded', Reason: lossText(takeover) },
+        Project,
+        Action: 'failover',
+        By: '',
+        StartedAt: rfc3339Time(at),
+        EndedAt: rfc3339Time(at),
+        Result: 'succeeded',
+        Reason: lossText(takeover),
         Changes: services.map((Service) => ({ Service, Before: on(from), After: on(to), Attempted: [] })),
       }
       return { index, at, deployment }

@@ -130,7 +130,8 @@ export class ContainerObserver {
       bridges: projectPlanner.projectBridges(projects, networks),
       spanning: spanningFacts(containers, networks, resolver),
       portOwners: localPortOwners(containers, networks),
-      ...{ occupied, usesNftables },
+      occupied,
+      usesNftables,
     }
     this.#hasMemberWithDefaultDns = hasMemberWithDefaultDns(containers)
     const before = this.#state?.docker

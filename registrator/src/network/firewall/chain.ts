@@ -56,6 +56,9 @@ export function mergedRules(parts: readonly Partial<ContainerRules>[]): Containe
     parts.flatMap((part): unknown[] => part[key] ?? []) as ContainerRules[Key]
   return {
     chains: [rejection, ...all('chains')],
-    ...{ forward: all('forward'), source: all('source'), destination: all('destination'), senders: all('senders') },
+    forward: all('forward'),
+    source: all('source'),
+    destination: all('destination'),
+    senders: all('senders'),
   }
 }

@@ -64,7 +64,10 @@ export class ContainerReporter {
       onChange,
     })
     this.#reconciler = new Reconciler({
-      ...{ work: () => this.#report(), every: refreshInterval, backOffMin: 500, backOffMax: 1_000 },
+      work: () => this.#report(),
+      every: refreshInterval,
+      backOffMin: 500,
+      backOffMax: 1_000,
       random: { fraction: () => 0 },
       onFailure: (error) => {
         const { message } = error as Error

@@ -134,7 +134,8 @@ function replicaOf(container: InspectedContainer, service: string): Replica {
     ({ Type, Source, RW }) => Type === 'volume' || (Type === 'bind' && RW && !isNeverData(Source)),
   )
   return {
-    ...{ id: identityOf(container).id, service },
+    id: identityOf(container).id,
+    service,
     isReady: isReady(container),
     isInterchangeable: !hasData && typedTruth(Config.Labels?.[interchangeableLabel] ?? 'true').value === true,
   }

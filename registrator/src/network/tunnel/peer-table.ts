@@ -88,7 +88,11 @@ function hostOfRow(row: TunnelHostShape, instances: readonly CatalogServiceShape
     .flatMap((each) => (each.Node === row.Name ? readHostEntries([each]) : []))
     .find((each) => each.subnet.first === subnet.first)
   return {
-    ...{ host: row.Name, subnet, publicKey: row.PublicKey, port: row.Port, meta: entry?.meta },
+    host: row.Name,
+    subnet,
+    publicKey: row.PublicKey,
+    port: row.Port,
+    meta: entry?.meta,
     address: parseEndpoint(row.Endpoint)?.address ?? entry?.address ?? '',
     tunnel: { endpoint: row.Endpoint || undefined },
     ...(entry === undefined && { isUnregistered: true }),

@@ -57,9 +57,18 @@ function instanceOf({ Name, Subnet, PublicKey, Port, Endpoint }: TunnelHostShape
   const { address = '', port = Port } = parseEndpoint(Endpoint) ?? {}
   const entry = registrationOf({ subnet: parseSubnet(Subnet) as Subnet, publicKey: PublicKey, address, port }, {})
   return {
-    ...{ ID: '', Node: Name, Address: address, Datacenter: '', TaggedAddresses: null, NodeMeta: null },
-    ...{ ServiceID: entry.ID, ServiceName: entry.Name, ServiceTags: [], ServiceMeta: entry.Meta ?? {} },
-    ...{ ServiceAddress: address, ServicePort: port },
+    ID: '',
+    Node: Name,
+    Address: address,
+    Datacenter: '',
+    TaggedAddresses: null,
+    NodeMeta: null,
+    ServiceID: entry.ID,
+    ServiceName: entry.Name,
+    ServiceTags: [],
+    ServiceMeta: entry.Meta ?? {},
+    ServiceAddress: address,
+    ServicePort: port,
   }
 }
 
@@ -71,8 +80,11 @@ async function moved({ Host }: PreparationInput, before: Saved, context: Network
     own?.subnet ?? (await docker.subnet()) ?? freeSubnet([...foreign, ...others].map((each) => each.subnet))
   if (subnet === undefined) throw new Error(noSubnetText(foreign))
   const row = {
-    ...{ Name: Host, PublicKey: await tools.publicKey(privateKeyFile), Subnet: subnetText(subnet) },
-    ...{ Port: port, Endpoint: tunnel?.endpoint ?? '' },
+    Name: Host,
+    PublicKey: await tools.publicKey(privateKeyFile),
+    Subnet: subnetText(subnet),
+    Port: port,
+    Endpoint: tunnel?.endpoint ?? '',
   }
   const peers = before.table.Hosts.filter(({ Name }) => Name !== Host && Name !== before.catalog.host)
   return {

@@ -164,7 +164,12 @@ export class Logins implements LoginsApi {
       throw new PermissionDenied(`Permission denied: ${reason}`)
     }
     return {
-      ...{ accessor, secret, hash: acl.digest(secret), ...grants, created, authMethod: method.name },
+      accessor,
+      secret,
+      hash: acl.digest(secret),
+      ...grants,
+      created,
+      authMethod: method.name,
       description: `token created via login${meta && `: ${meta}`}`,
       local: method.locality !== 'global' || acl.primary !== undefined,
       expires: method.tokenLifetime && created + method.tokenLifetime,

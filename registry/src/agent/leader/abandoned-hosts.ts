@@ -29,8 +29,14 @@ export function abandonmentDuties(view: StoreView, name: NodeName): { log: strin
       ({ id }): Command => ({ type: 'catalog.deregister', node: name, serviceId: id, cause: 'its host was abandoned' }),
     )
   const check: CheckResult = {
-    ...{ id: abandonedCheckId, name: 'Host was abandoned', status: 'critical', output: abandonedText(name) },
-    ...{ notes: '', serviceId: '', type: '', definition: {} },
+    id: abandonedCheckId,
+    name: 'Host was abandoned',
+    status: 'critical',
+    output: abandonedText(name),
+    notes: '',
+    serviceId: '',
+    type: '',
+    definition: {},
   }
   if (!isMarked) commands.push({ type: 'catalog.register', node: known.node, skipNodeUpdate: true, checks: [check] })
   return commands.map((command) => ({ log: `member '${name}' was abandoned, keeping its services out`, command }))

@@ -7,8 +7,12 @@ import type { Pools } from './pools.ts'
 import { withoutStaleNames } from './stale-names.ts'
 
 export const emptyPoolState: PoolState = {
-  ...{ withoutDatagrams: [], nameConflicts: [], refusals: [] },
-  ...{ refusedMembers: [], namesakes: [], lostDatacenters: [] },
+  withoutDatagrams: [],
+  nameConflicts: [],
+  refusals: [],
+  refusedMembers: [],
+  namesakes: [],
+  lostDatacenters: [],
 }
 
 export function poolState(pools: Pools): PoolState {

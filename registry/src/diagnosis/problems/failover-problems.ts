@@ -180,7 +180,9 @@ function standbyProblems(
         command === protect &&
         !silent.includes(owner) &&
         phrase`To choose another standby, run ${code('docker rollcall protect')}.`,
-      ...{ id, since, title: `${qualifiedName} has no standby` },
+      id,
+      since,
+      title: `${qualifiedName} has no standby`,
       detail: `${detail}${rounds}${backlogSentence(ownership)} If ${owner} fails, no other host starts ${service.name ? 'the service' : 'the services with data'}.`,
     },
   ]

@@ -58,7 +58,9 @@ export function foldedProblems(problems: Problem[], state: ClusterState, times: 
 
 function handover(host: NodeName, takeovers: readonly TakeoverShape[]): Problem {
   return {
-    ...{ id: `handover/${hostAddress(host)}`, topic: 'services', tone: 'warn' },
+    id: `handover/${hostAddress(host)}`,
+    topic: 'services',
+    tone: 'warn',
     affectedProjects: takeovers.map(({ Project }) => Project),
     title: `Services are leaving ${host}`,
     detail: 'The containers are starting on their new host.',
@@ -73,7 +75,11 @@ function takeoverSummary(host: NodeName, finished: Problem[], outcomes: Problem[
   const names = [...new Set(finished.flatMap(({ project }) => project ?? []))]
   return [
     {
-      ...{ id: newest.id, topic: 'services', tone: 'warn', since: newest.since, affectedProjects: names },
+      id: newest.id,
+      topic: 'services',
+      tone: 'warn',
+      since: newest.since,
+      affectedProjects: names,
       title: `${count(names.length, 'project has', 'projects have')} failed over from ${host}`,
       detail: `The last writes before the takeover were lost. ${takeoverEnding}`,
       projects: outcomes.filter(({ Name }) => names.includes(Name)),

@@ -37,7 +37,11 @@ export function missingNameProblems(state: ClusterState, others: readonly Proble
 
 function missingDependency({ name, wanted, since, asked, why }: MissingName, project: string): Problem {
   return {
-    ...{ id: `project/${projectAddress(project)}:${name}`, topic: 'services', tone: 'bad', project, since },
+    id: `project/${projectAddress(project)}:${name}`,
+    topic: 'services',
+    tone: 'bad',
+    project,
+    since,
     service: wanted,
     title: `${wanted} is down`,
     detail: phrase`${why()} ${asked}`,

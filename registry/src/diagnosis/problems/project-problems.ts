@@ -50,7 +50,9 @@ function faultProblem(service: ProjectService, services: readonly ProjectService
   const name = service.qualifiedName
   if (kind === 'moving')
     return {
-      ...{ ...about(service, `registry projects ${service.project}`), id: faultId(service), tone },
+      ...about(service, `registry projects ${service.project}`),
+      id: faultId(service),
+      tone,
       title: `${name} is moving`,
       detail: `The service is stopped while "docker rollcall move" copies its data between ${listed(hostsOf(containers))}. ${affectedText([service], services)}`,
     }
@@ -78,7 +80,10 @@ function faultProblem(service: ProjectService, services: readonly ProjectService
   const isSplit = splitData(service).length > 0
   return {
     ...about(service, commandFor(first, kind === 'hiding' || isSplit), first.host),
-    ...{ id: faultId(service), tone, since, title: titles[kind] },
+    id: faultId(service),
+    tone,
+    since,
+    title: titles[kind],
     host: hostsOf(containers).length === 1 ? first.host : undefined,
     ...(first.condition === 'booting' && { continues: silentId(first.host) }),
     detail: [

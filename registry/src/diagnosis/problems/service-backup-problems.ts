@@ -56,7 +56,9 @@ export function serviceBackupProblems({ hosts, projects, hasLeader }: ClusterSta
     ),
     (each) => each,
     (all) => ({
-      ...{ id: 'service-backups', topic: 'services', tone: all[0]?.tone ?? 'bad' },
+      id: 'service-backups',
+      topic: 'services',
+      tone: all[0]?.tone ?? 'bad',
       title: `${count(all.length, 'backup')} need attention`,
       detail: phrase`${listed([...new Set(all.map(({ project = '', service = project }) => service))])}. ${all[0]?.detail}`,
       next: { address: address('projects'), label: 'View projects', command: 'registry projects' },
@@ -84,7 +86,10 @@ function problemOf(service: ProjectService, reports: readonly HostBackup[], now:
       : { command: `docker logs --tail 20 ${recoveryService}`, on: host }
   return {
     id: `${kind}-${faultId(service)}`,
-    ...{ topic: 'services', tone: 'bad', project, ...(name && { service: qualifiedName }) },
+    topic: 'services',
+    tone: 'bad',
+    project,
+    ...(name && { service: qualifiedName }),
     lostHost: reports.every((each) => each.target === target) ? target : undefined,
     ...(kind === 'upload' && {
       sharedTitle: {
@@ -127,7 +132,10 @@ function lapsedBackups(service: ProjectService, now: Millis): Problem[] {
     : 'the data and the backup are lost together'
   return [
     {
-      ...{ id: `lapsed-${faultId(service)}`, topic: 'services', tone: 'bad', project },
+      id: `lapsed-${faultId(service)}`,
+      topic: 'services',
+      tone: 'bad',
+      project,
       ...(name && { service: qualifiedName }),
       title: isLocal
         ? `The only backup of ${qualifiedName} is on ${host}, which also has the data`
@@ -174,7 +182,10 @@ export function unfinishedRestores({ projects }: ClusterState): Problem[] {
     const command = `docker rollcall restore ${shellWord(name)} ${shellWord(stopped[0]?.name ?? '')}`
     return [
       {
-        ...{ id: `restore/${projectAddress(name)}`, topic: 'services', tone: 'bad', project: name },
+        id: `restore/${projectAddress(name)}`,
+        topic: 'services',
+        tone: 'bad',
+        project: name,
         title: `A restore of ${name} has left ${listed(stopped.map((each) => each.name))} stopped`,
         detail: `${Reason?.replace(/\.?$/, '.').replace(/^\.$/, '') || 'The command was interrupted.'} Resume the restore.`,
         next: { address: projectAddress(name), label: 'View project', command },

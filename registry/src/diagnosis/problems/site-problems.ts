@@ -51,8 +51,10 @@ export function siteProblems(state: ClusterState, others: readonly Problem[]): P
 }
 
 const stepOn = ({ node }: HostState, command: string): NextStep => ({
-  ...{ address: hostAddress(node.name), label: 'View host' },
-  ...{ command, on: node.name },
+  address: hostAddress(node.name),
+  label: 'View host',
+  command,
+  on: node.name,
 })
 
 /** Why no visitor reaches any site. */
@@ -113,7 +115,9 @@ function outageOf(
       sharedTitle: { subject: name, one: 'is down', many: 'are down' },
     }
   return {
-    ...{ ...about, since: notice.since, title: `${name} fails through the proxy on ${hostNames(failing)}` },
+    ...about,
+    since: notice.since,
+    title: `${name} fails through the proxy on ${hostNames(failing)}`,
     detail: `${symptom} It works through ${hostNames(proxies.filter((host) => !failing.includes(host)))}.`,
     next: stepOn(failing[0] as HostState, `docker logs --tail 20 ${proxyContainer}`),
     // The proxies check at different moments, so they notice the beginning and the end of an outage one by one.
@@ -197,7 +201,9 @@ function sharedAddresses(state: ClusterState): Problem[] {
     if (first === undefined || second === undefined) return []
     return [
       {
-        ...{ id: `floating/${floating}`, topic: 'services', tone: 'bad' },
+        id: `floating/${floating}`,
+        topic: 'services',
+        tone: 'bad',
         title: `${hostNames(hosts)} hold the floating address ${floating} at the same time`,
         detail:
           "Visitors' connections may break. Allow VRRP (IP protocol 112) between these hosts in the firewall of each host.",
@@ -215,12 +221,15 @@ function missingHttps(proxies: readonly HostState[]): Problem[] {
   if (plain[0] === undefined || plain.length === sharing.length) return []
   return [
     {
-      ...{ id: 'entry-https', topic: 'services', tone: 'bad' },
+      id: 'entry-https',
+      topic: 'services',
+      tone: 'bad',
       title: `Traefik on ${hostNames(plain)} serves no HTTPS`,
       detail:
         'The other entry hosts serve HTTPS. The sites are down while their address leads to a host without HTTPS.',
       next: {
-        ...{ address: hostAddress(plain[0].node.name), label: 'View host' },
+        address: hostAddress(plain[0].node.name),
+        label: 'View host',
         command: 'docker rollcall init --https EMAIL USER@HOST...',
       },
     },
@@ -233,7 +242,11 @@ function hookProblem(host: HostState): Problem[] {
   const { name } = host.node
   return [
     {
-      ...{ id: `entry-hook/${hostAddress(name)}`, topic: 'services', tone: 'bad', host: name, since: notice.since },
+      id: `entry-hook/${hostAddress(name)}`,
+      topic: 'services',
+      tone: 'bad',
+      host: name,
+      since: notice.since,
       title: `The entry hook fails on ${name}`,
       detail: phrase`The hook ${notice.reason}, so the address of the sites may lead to a failed host. Correct the hook, then run ${code('docker rollcall init --entry-hook FILE USER@HOST...')} with all entry hosts.`,
       next: stepOn(host, 'docker logs --tail 20 rollcall-entry'),
@@ -244,7 +257,10 @@ function hookProblem(host: HostState): Problem[] {
 const many =
   (id: string, text: string) =>
   (problems: readonly Problem[]): Problem => ({
-    ...{ id, topic: 'services', tone: 'bad', title: `${count(problems.length, 'site')} ${text}` },
+    id,
+    topic: 'services',
+    tone: 'bad',
+    title: `${count(problems.length, 'site')} ${text}`,
     detail: [problems.map(({ title }) => phrase`${title}. `), problems[0]?.detail],
     next: problems[0]?.next ?? { address: address('services'), label: 'View services' },
   })

@@ -31,7 +31,11 @@ export function failedLookups({ hosts, projects }: ClusterState): MissingName[] 
       .map(containerName)
     const down = containers.filter((each) => !isServing(each))
     return {
-      ...{ name, project, wanted, times, since },
+      name,
+      project,
+      wanted,
+      times,
+      since,
       // A service whose containers are known in detail has its own problem.
       lacking: down.some(({ isBasic, condition }) => !isBasic || condition === 'unknown') ? 'health' : 'container',
       hosts: notices.map(({ host }) => host),

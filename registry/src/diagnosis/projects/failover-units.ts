@@ -22,7 +22,10 @@ export function withMergedUnits(services: readonly ProjectService[]): ProjectSer
     const first = members[0] as ProjectService
     if (!first.ownership?.isDataUnit) return first
     return {
-      ...{ ...first, name: '', qualifiedName: first.project, isJob: false },
+      ...first,
+      name: '',
+      qualifiedName: first.project,
+      isJob: false,
       containers: members.flatMap(({ containers }) => containers),
       backups: members.flatMap(({ backups }) => backups),
       histories: members.flatMap(({ histories }) => histories),

@@ -114,7 +114,10 @@ function backupShape(reports: readonly HostBackup[], Notices: string[]): Project
   const Targets = upload.map(({ target, dataHost, at, failure }) => {
     const check = verification.find((each) => each.target === target && each.dataHost === dataHost)
     return {
-      ...{ Name: plainText(target), DataHost: dataHost, At: timeText(at), VerifiedAt: timeText(check?.at) },
+      Name: plainText(target),
+      DataHost: dataHost,
+      At: timeText(at),
+      VerifiedAt: timeText(check?.at),
       ...(check?.oldestAt && { OldestAt: timeText(check.oldestAt) }),
       Failure: plainText(failure || (check?.failure ?? '')),
     }
@@ -136,15 +139,24 @@ function containerShape(container: ContainerState, service: ProjectService): Pro
   const { id, name, host, state, health, end, exitCode, restarts, since, image, isOneOff, mounts, ports } = container
   const isKnown = container.condition !== 'unknown'
   return {
-    ...{ ID: id, Name: name, Host: host, Status: statusOf(container, service), Text: conditionText(container) },
+    ID: id,
+    Name: name,
+    Host: host,
+    Status: statusOf(container, service),
+    Text: conditionText(container),
     State: isKnown ? state : 'unknown',
     Health: isKnown ? health : '',
     ExitCode: isKnown && end !== '' ? exitCode : null,
     Restarts: restarts,
     Since: isKnown && since > 0 ? rfc3339Time(since) : '',
-    ...{ Image: image, OneOff: isOneOff },
+    Image: image,
+    OneOff: isOneOff,
     Mounts: mounts.map((each) => ({
-      ...{ Type: each.type, Source: each.source, Target: each.target, Writable: each.isWritable, Data: isData(each) },
+      Type: each.type,
+      Source: each.source,
+      Target: each.target,
+      Writable: each.isWritable,
+      Data: isData(each),
     })),
     Ports: [...ports],
     Dependencies: container.dependencies.map((each) => ({ Service: each.service, Kind: each.kind })),

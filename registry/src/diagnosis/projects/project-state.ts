@@ -166,7 +166,9 @@ function hostContainers(
     report: isSilent ? 'unreachable' : isOutdated ? 'outdated' : isBasic ? 'basic' : 'current',
     projects,
     containers: containers.toSorted(byName).map((each) => ({
-      ...{ ...each, host: node.name, isBasic },
+      ...each,
+      host: node.name,
+      isBasic,
       condition: isSilent || isOutdated ? 'unknown' : conditionOf(each),
     })),
   }
@@ -176,20 +178,25 @@ function basicContainer(container: ProjectContainer): ReportedContainer {
   const { id = '', name, project, isRunning } = container
   const oneOffService = oneOffServiceOf(container)
   return {
-    ...{ id, name, project, service: oneOffService ?? (serviceOf(container) || name) },
-    ...{ state: isRunning ? 'running' : 'exited', isOneOff: oneOffService !== undefined },
-    ...{
-      image: '',
-      health: '',
-      end: '',
-      phase: '',
-      exitCode: 0,
-      restarts: 0,
-      since: 0,
-      isJob: false,
-      hasDataPerHost: false,
-    },
-    ...{ mounts: [], ports: [], dependencies: [], urls: [] },
+    id,
+    name,
+    project,
+    service: oneOffService ?? (serviceOf(container) || name),
+    state: isRunning ? 'running' : 'exited',
+    isOneOff: oneOffService !== undefined,
+    image: '',
+    health: '',
+    end: '',
+    phase: '',
+    exitCode: 0,
+    restarts: 0,
+    since: 0,
+    isJob: false,
+    hasDataPerHost: false,
+    mounts: [],
+    ports: [],
+    dependencies: [],
+    urls: [],
   }
 }
 
@@ -225,7 +232,11 @@ function* servicesOf(
     const ownership = containers[0] && ownershipOf(containers[0])
     const reports = backups.filter((each) => each.project === project && each.service === name)
     return {
-      ...{ project, name, qualifiedName: qualifiedName({ project, service: name }), containers, isJob },
+      project,
+      name,
+      qualifiedName: qualifiedName({ project, service: name }),
+      containers,
+      isJob,
       backups: currentBackups(
         reports.filter(({ kind }) => kind !== 'history'),
         ownership,

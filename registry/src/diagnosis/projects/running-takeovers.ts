@@ -28,7 +28,10 @@ export function runningTakeovers(state: ClusterState, times: ChangeTimes, now: M
       ? 'which takes longer than expected'
       : `and should run again ${remaining > 0 ? `in ${approximateTime(remaining)}` : 'shortly'}`
     return {
-      ...{ Project: unit.project, From: from, To, RemainingSeconds: Math.max(0, Math.ceil(remaining / 1000)) },
+      Project: unit.project,
+      From: from,
+      To,
+      RemainingSeconds: Math.max(0, Math.ceil(remaining / 1000)),
       ...(isLate && { Late: true }),
       Text: plainText(`${subject} is failing over from ${from} to ${shortened(To)}, ${outlook}`),
       Command: advised ? plainText(`docker rollcall failover ${unitOperands(advised.unit)}`) : '',

@@ -98,7 +98,14 @@ export const examineDeparture = (
         (host) => host.settings.NODE_NAME === name && host.installation && !host.isAgentRunning,
       )
       return {
-        ...{ name, address, server, isLost, remnant, remaining, abandoned, lacksQuorum },
+        name,
+        address,
+        server,
+        isLost,
+        remnant,
+        remaining,
+        abandoned,
+        lacksQuorum,
         isWitness: isWitnessName(cluster, name) || witnesses.includes(name),
         isUnknown: isUnlisted && address === '',
         isOnlyProxy: proxies.length > 0 && proxies.every(({ Node }) => Node === name),

@@ -225,7 +225,10 @@ async function login(call: EndpointCall): Promise<HttpResponse<AclTokenShape>> {
   const meta = fields.textMap('Meta') ?? {}
   const [accessor, secret] = [call.services.random.uuid(), acl.newSecret()]
   await logins.login({
-    ...{ method: fields.text('AuthMethod'), jwt: fields.text('BearerToken').trim(), accessor, secret },
+    method: fields.text('AuthMethod'),
+    jwt: fields.text('BearerToken').trim(),
+    accessor,
+    secret,
     meta: Object.keys(meta).length === 0 ? '' : sortedJson(meta),
   })
   const token = view.acl.token(accessor)

@@ -44,11 +44,18 @@ export function* configRecords(
     )
     const record = {
       ID: /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/.test(source.LegacyID ?? '') ? source.LegacyID : madeId,
-      ...{ SourceNS: 'default', SourceName: source.Name, DestinationNS: 'default', DestinationName: entry.name },
+      SourceNS: 'default',
+      SourceName: source.Name,
+      DestinationNS: 'default',
+      DestinationName: entry.name,
       // These records have no `Permissions`, and `allow` would allow more.
-      ...{ SourceType: 'consul', Action: source.Action || 'deny', Precedence: source.Precedence },
-      ...{ Description: source.Description ?? '', Meta: source.LegacyMeta ?? {} },
-      ...{ CreatedAt: time(source.LegacyCreateTime), UpdatedAt: time(source.LegacyUpdateTime) },
+      SourceType: 'consul',
+      Action: source.Action || 'deny',
+      Precedence: source.Precedence,
+      Description: source.Description ?? '',
+      Meta: source.LegacyMeta ?? {},
+      CreatedAt: time(source.LegacyCreateTime),
+      UpdatedAt: time(source.LegacyUpdateTime),
     }
     yield [configRecordKinds.intention, { ...record, ...stamps(entry) }]
   }
@@ -113,8 +120,11 @@ export class ConfigRecordReader {
     const sources = this.#sources.get(destination) ?? []
     this.#sources.set(destination, sources)
     sources.push({
-      ...{ Name: fields.text('SourceName'), Action: fields.text('Action'), Description: fields.text('Description') },
-      ...{ LegacyID: fields.text('ID'), LegacyMeta: fields.textMap('Meta') ?? {} },
+      Name: fields.text('SourceName'),
+      Action: fields.text('Action'),
+      Description: fields.text('Description'),
+      LegacyID: fields.text('ID'),
+      LegacyMeta: fields.textMap('Meta') ?? {},
       LegacyCreateTime: timeShape(millisOf(fields, 'CreatedAt')),
       LegacyUpdateTime: timeShape(millisOf(fields, 'UpdatedAt')),
     })

@@ -47,16 +47,18 @@ export function answers(overview: OverviewShape): Html {
   const shared = reachable[1]?.Reasons.filter((each) => reachable.every(({ Reasons }) => Reasons.includes(each))) ?? []
   const sharedNote = shared.length === 0 ? [] : [`In each case, ${shared.join('; ')}`]
   const losses = results.map((loss) => ({
-    ...{ ...loss, id: loss.Host, name: hostLink(loss.Host), value: loss.Text },
+    ...loss,
+    id: loss.Host,
+    name: hostLink(loss.Host),
+    value: loss.Text,
     notes: loss.Reasons.filter((each) => !shared.includes(each)),
   }))
   const backups = Backups.map((backup) => ({
-    ...{
-      ...backup,
-      id: `${backup.Project}/${backup.Service}`,
-      name: link(projectAddress(backup.Project), backup.Service),
-    },
-    ...{ value: ago(backup.At), notes: [capitalized(backup.Text)] },
+    ...backup,
+    id: `${backup.Project}/${backup.Service}`,
+    name: link(projectAddress(backup.Project), backup.Service),
+    value: ago(backup.At),
+    notes: [capitalized(backup.Text)],
   }))
   const siteHint = sites.length === 0 && Uncertainty === '' ? ['No service has a Traefik label with a Host rule'] : []
   return html`<div class="answers">

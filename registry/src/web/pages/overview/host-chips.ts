@@ -42,7 +42,8 @@ function instanceChip({ node, isSilent }: HostState, group: Group<InstanceState>
   const sign = tone === 'good' && group.some((each) => each.health === unchecked) ? uncheckedMark : mark(tone)
   const several = out === 0 || isSilent ? `${group.length} ×` : `${group.length - out} of ${group.length} in DNS`
   return {
-    ...{ tone, size: group.length },
+    tone,
+    size: group.length,
     html: html`<li class="chip ${tone}" id="${hostAddress(node.name)}/${encodeURIComponent(service.id)}">${sign}${serviceLink(service.name)}<span>${group.length === 1 ? single : several}</span></li>`,
   }
 }
