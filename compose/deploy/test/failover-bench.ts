@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import type { Client } from 'registry/client'
 import { type Ownership, ownershipKey } from 'registry/ownership'
-import type { FailoverContext } from '../src/recovery/context.ts'
+import type { FailoverContext } from '../src/recovery/failover/failover-context.ts'
 import { BackupBench, type HostName } from './backup-bench.ts'
 
 const tick = 250

@@ -5,8 +5,9 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { PassThrough, Transform } from 'node:stream'
 import { Channel } from '../src/helper/channel.ts'
+import { toBytes } from '../src/helper/files/byte-paths.ts'
 import { serve } from '../src/helper/files/serve.ts'
-import { type Checkout, type TreeName, toBytes } from '../src/helper/protocol.ts'
+import type { Checkout, TreeName } from '../src/helper/protocol.ts'
 import { upload } from '../src/resources/files/upload.ts'
 
 /** Content by path. A path that ends with `/` is an empty directory, a content that starts with `->` is a link, and null removes. */

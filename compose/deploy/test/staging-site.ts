@@ -9,7 +9,7 @@ import type { DataItem } from '../src/recovery/data-items.ts'
 import type { Freezer } from '../src/recovery/freezer.ts'
 import { RecoveryFiles } from '../src/recovery/recovery-files.ts'
 import { type StagedBackup, type StagedSource, Stagings } from '../src/recovery/staging.ts'
-import type { Writers } from '../src/recovery/writers.ts'
+import type { Writers } from '../src/recovery/trees/direct-writes.ts'
 
 export const noWriters: Writers = { root: '', find: async () => [] }
 

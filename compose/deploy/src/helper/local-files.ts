@@ -2,7 +2,8 @@
 import { createHash } from 'node:crypto'
 import { type BigIntStats, createReadStream } from 'node:fs'
 import { lstat, readdir, readlink, stat } from 'node:fs/promises'
-import { isWithin, type LocalEntry, type Mount, type Owner, parentOf, stampOf, toBuffer } from './protocol.ts'
+import { isWithin, parentOf, toBuffer } from './files/byte-paths.ts'
+import { type LocalEntry, type Mount, type Owner, stampOf } from './protocol.ts'
 
 export interface LocalMount extends Mount {
   /** The absolute path on the user's machine, as bytes. */

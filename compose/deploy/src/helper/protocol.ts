@@ -110,13 +110,6 @@ export interface Report {
 
 export type Progress = { wanted: string[] } | Report | { failure: 'unreadable' | 'changed'; path: string }
 
-export const toBytes = (path: string): string => Buffer.from(path).toString('latin1')
-export const toBuffer = (bytes: string): Buffer => Buffer.from(bytes, 'latin1')
-
-export const parentOf = (path: string): string => path.slice(0, Math.max(path.lastIndexOf('/'), 0))
-export const nameOf = (path: string): string => path.slice(path.lastIndexOf('/') + 1)
-export const isWithin = (path: string, directory: string): boolean => `${path}/`.startsWith(`${directory}/`)
-
 /** Changes whenever the file changes. */
 export const stampOf = ({ ino, size, mtimeNs, ctimeNs }: BigIntStats): string =>
   [ino, size, mtimeNs, ctimeNs].map((number) => number.toString(36)).join('.')

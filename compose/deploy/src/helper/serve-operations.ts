@@ -4,6 +4,7 @@ import { checkedItem } from '../model/moves/move-paths.ts'
 import type { MovedItem } from '../model/moves/move-record.ts'
 import { serveCalls } from './calls.ts'
 import type { Channel } from './channel.ts'
+import { toBytes } from './files/byte-paths.ts'
 import type { ImageItem } from './images/local-images.ts'
 import { LocalImages } from './images/local-images.ts'
 import { contentOf, type LocalMount, listFiles } from './local-files.ts'
@@ -13,7 +14,6 @@ import { discard, publish, removeStaging, reserve, setAside } from './moves/rena
 import { contentAt, placeOf, untouchedPlaceOf } from './moves/survey.ts'
 import { PeerLink } from './peer-link.ts'
 import type { Owner } from './protocol.ts'
-import { toBytes } from './protocol.ts'
 import { revisionOperations } from './revisions/revision-directory.ts'
 
 export type Operations = ReturnType<typeof operationsOf>

@@ -3,8 +3,8 @@
  * after a restore `up` replaces the older files instead of taking them for the work of a container.
  */
 import { posix } from 'node:path'
+import { isWithin, toBytes } from '../helper/files/byte-paths.ts'
 import { type ManifestPart, manifestPartOf } from '../helper/moves/manifest-part.ts'
-import { isWithin, toBytes } from '../helper/protocol.ts'
 import { directoryOf } from '../model/host-paths.ts'
 import type { ManifestEntry } from '../model/moves/move-record.ts'
 import type { DataItem } from './data-items.ts'

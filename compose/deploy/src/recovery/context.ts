@@ -4,8 +4,6 @@ import type { Millis } from 'registry/model'
 import type { Engine } from '../engine/engine.ts'
 import type { Helper } from '../helper/helper-container.ts'
 import type { FailoverFiles } from './failover/failover-files.ts'
-import type { Fences } from './failover/fence.ts'
-import type { OpenHeartbeatLink } from './failover/heartbeats.ts'
 import type { PeerNetwork } from './peers/peer-connections.ts'
 import type { RecoveryFiles } from './recovery-files.ts'
 import type { StartRestServer } from './rest-server.ts'
@@ -21,12 +19,6 @@ export interface HostContext {
   /** A monotonic clock. */
   clock(): Millis
   log(level: 'info' | 'warn' | 'error', message: string): void
-}
-
-/** For the process that sends the heartbeats. Nothing here blocks its thread on a disk. */
-export interface FailoverContext extends HostContext {
-  fences: Fences
-  openHeartbeatLink: OpenHeartbeatLink
 }
 
 /** For the worker and the plugin's helper, which work with the host's data. */

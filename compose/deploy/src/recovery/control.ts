@@ -4,13 +4,37 @@ import { once } from 'node:events'
 import { rmSync } from 'node:fs'
 import { connect, createServer, type Server } from 'node:net'
 import { setTimeout as pause } from 'node:timers/promises'
+import type { BackupNotice } from 'registry/backup-reports'
 import { recoveryService } from 'registry/backup-reports'
+import type { Millis } from 'registry/model'
 import { type CallRequest, dispatch, exchange, type Result, resultOf } from '../helper/calls.ts'
 import { Channel, ChannelClosed } from '../helper/channel.ts'
-import type { BackupOutcome } from './backups/backup-runs.ts'
 import type { RecoveryContext } from './context.ts'
-import type { PassOutcome } from './histories/held-histories.ts'
 import type { RecoveryFiles } from './recovery-files.ts'
+
+/** Of one service. */
+export interface BackupOutcome {
+  /** 0 if no copy was made. */
+  at: Millis
+  /** Equal for the services that were frozen together. */
+  counter?: number
+  bytes: number
+  pause: Millis
+  /** Explains each mount that the backup leaves out. */
+  skipped: string[]
+  /** By the title of each repository; '' for a success. */
+  failures: Record<string, string>
+  /** The scheduler adds the notices after the run. */
+  notices?: BackupNotice[]
+}
+
+export interface PassOutcome {
+  /** Of the repository. */
+  name: string
+  receiver: string
+  /** '' if the receiver has the history, and this host has deleted its repository. */
+  failure: string
+}
 
 export interface ControlRequests {
   backUpNow(names: readonly string[], isForStandby: boolean): Promise<Record<string, BackupOutcome>>

@@ -6,7 +6,7 @@
  */
 import fs, { type BigIntStats } from 'node:fs'
 import type { Millis } from 'registry/model'
-import { nameOf, toBuffer, toBytes } from '../helper/protocol.ts'
+import { nameOf, toBuffer, toBytes } from '../helper/files/byte-paths.ts'
 import { Fingerprints, fingerprintOf } from './fingerprints.ts'
 import type { LocalFiles } from './local-files.ts'
 import { type Change, ChangeWriter, type Sink, type Source } from './trees/changes.ts'

@@ -1,7 +1,7 @@
 /** Notices when the number of files in one mount decides the length of a pause, and names the line that takes the mount out of the pause. */
 import { posix } from 'node:path'
 import type { Millis } from 'registry/model'
-import { isWithin } from '../helper/protocol.ts'
+import { isWithin } from '../helper/files/byte-paths.ts'
 import { dataKeyText } from '../model/declared-mounts.ts'
 import { settingsKey } from '../model/failover/project-settings.ts'
 import { pathOnHost } from '../model/host-paths.ts'

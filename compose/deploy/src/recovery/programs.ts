@@ -5,7 +5,7 @@ import { readdirSync, type StatsFs, statfsSync } from 'node:fs'
 import { open } from 'node:fs/promises'
 import { Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
-import { isWithin, toBuffer, toBytes } from '../helper/protocol.ts'
+import { isWithin, toBuffer, toBytes } from '../helper/files/byte-paths.ts'
 
 interface ProgramOptions {
   cwd?: string

@@ -1,14 +1,9 @@
 /** Finds the containers that can write to some data. */
+
 import type { ContainerDetails } from '../model/docker-shapes.ts'
 import type { RecoveryContext } from './context.ts'
 import { type DataItem, usersOf } from './data-items.ts'
-
-export interface Writers {
-  /** Where the host's root directory is mounted. */
-  root: string
-  /** Asks Docker. Includes stopped containers. */
-  find(): Promise<readonly ContainerDetails[]>
-}
+import type { Writers } from './trees/direct-writes.ts'
 
 export function writersOf(context: RecoveryContext, items: readonly DataItem[]): Writers {
   const { root, engine } = context

@@ -5,7 +5,7 @@ import type { ClusterLoad, HostRoom, ProjectLoad, Workload } from '../model/bala
 import type { FailoverAssignment } from '../model/failover/failover-records.ts'
 import { union } from '../model/lists.ts'
 import { markedHosts } from '../store/host-records.ts'
-import { inRegistry } from '../store/records.ts'
+import { inRegistry } from '../store/in-registry.ts'
 import type { Resources } from './resources.ts'
 
 interface MeasuredLoad extends ClusterLoad {

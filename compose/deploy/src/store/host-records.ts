@@ -4,7 +4,7 @@ import { type Client, textOf } from 'registry/client'
 import { witnessMark } from 'registry/witnesses'
 import type { Cluster } from '../engine/cluster.ts'
 import { Refusal } from '../model/errors.ts'
-import { inRegistry } from './records.ts'
+import { inRegistry } from './in-registry.ts'
 
 const prefixes = { drained: 'rollcall/deploy/drained/', abandoned: abandonedPrefix }
 

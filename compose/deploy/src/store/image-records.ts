@@ -6,7 +6,7 @@ import { type Client, textOf } from 'registry/client'
 import { parseJsonText } from 'registry/json-text'
 import * as z from 'zod/mini'
 import { Refusal } from '../model/errors.ts'
-import { inRegistry } from './records.ts'
+import { inRegistry } from './in-registry.ts'
 
 const recordFormat = 1
 

@@ -3,7 +3,7 @@ import { type Client, textOf } from 'registry/client'
 import type { Index } from 'registry/model'
 import { type JobName, type JobState, jobKey, jobNameIn, jobsPrefix, jobText, parseJob } from 'registry/scheduled-jobs'
 import { Refusal } from '../model/errors.ts'
-import { inRegistry } from './records.ts'
+import { inRegistry } from './in-registry.ts'
 
 export interface StoredJob {
   state: JobState | undefined

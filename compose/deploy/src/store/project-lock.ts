@@ -7,7 +7,8 @@ import * as z from 'zod/mini'
 import type { Cluster } from '../engine/cluster.ts'
 import { Refusal } from '../model/errors.ts'
 import { storedFormat, storedJson } from '../model/stored-json.ts'
-import { inRegistry, lockKey } from './records.ts'
+import { inRegistry } from './in-registry.ts'
+import { lockKey } from './records.ts'
 import { userName } from './user-name.ts'
 
 /** The registry ends a session between one and two TTLs after its last renewal. */

@@ -5,35 +5,19 @@
  */
 
 import { type Client, type KvOperation, textOf, UnexpectedAnswer } from 'registry/client'
-import { during } from '../engine/activities.ts'
 import { migratedProject, projectFormat } from '../migrations/project-records.ts'
 import { exposesOptions } from '../migrations/volume-records.ts'
-import { messageOf, PluginError, Refusal } from '../model/errors.ts'
+import { Refusal } from '../model/errors.ts'
 import { followTakeover } from '../model/failover/failover-records.ts'
 import type { ProjectRecord, VolumeRecord } from '../model/project-record.ts'
 import { emptyProjectRecord } from '../model/project-record.ts'
 import { storedFormat, storedJson } from '../model/stored-json.ts'
+import { inRegistry, prefix } from './in-registry.ts'
 import { readOwnerships } from './ownership-records.ts'
 import { projectSchema, volumeSchema } from './record-schemas.ts'
 import { recordedRequest } from './volume-options.ts'
 
-export const prefix = 'rollcall/deploy/'
-
 export const lockKey = (project: string): string => `${prefix}locks/${project}`
-
-/** Runs requests to the registry, and explains their failure. */
-export async function inRegistry<T>(requests: () => Promise<T>): Promise<T> {
-  try {
-    return await during('Waiting for the registry', requests)
-  } catch (error) {
-    if (error instanceof PluginError) throw error
-    const advice =
-      error instanceof UnexpectedAnswer && error.status === 403
-        ? `The token must be able to create sessions and to write keys below ${prefix}. Run \`docker rollcall connect\` again.`
-        : 'Changes need a quorum of servers, because the registry records where data is. Run `registry status` on a host.'
-    throw new PluginError(503, `cannot use the registry: ${messageOf(error)}. ${advice}`, { cause: error })
-  }
-}
 
 /** An election leaves the result of a write unknown. @param write must have no further effect when it is repeated */
 export const repeatingOnce = <T>(write: () => Promise<T>): Promise<T> =>

@@ -4,7 +4,8 @@ import type { Client } from 'registry/client'
 import * as z from 'zod/mini'
 import type { RevisionList } from '../model/revision.ts'
 import { storedJson } from '../model/stored-json.ts'
-import { inRegistry, writeUnderLock } from './records.ts'
+import { inRegistry } from './in-registry.ts'
+import { writeUnderLock } from './records.ts'
 
 const hash = z.string().check(z.regex(/^[0-9a-f]{64}$/))
 const texts = z.array(z.string())

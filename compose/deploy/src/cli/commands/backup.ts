@@ -7,7 +7,7 @@ import { type DataSet, readableTargets, repositoryNameOf } from '../../model/bac
 import { messageOf, PluginError } from '../../model/errors.ts'
 import { listOf } from '../../model/lists.ts'
 import { beginDeployment } from '../../operations/projects/deployment.ts'
-import type { BackupOutcome } from '../../recovery/backups/backup-runs.ts'
+import type { BackupOutcome } from '../../recovery/control.ts'
 import { readSettings, settingsVersion } from '../../resources/backups/backup-settings.ts'
 import { RecoveryHosts } from '../../resources/backups/recovery-hosts.ts'
 import { type Resources, resourcesOf } from '../../resources/resources.ts'

@@ -27,8 +27,8 @@ import { requireSilent } from '../../operations/restores/restore-obstacles.ts'
 import { untilReady } from '../../operations/updates/readiness.ts'
 import { listBackups, reportedBackups } from '../../resources/backups/backup-list.ts'
 import type { Resources } from '../../resources/resources.ts'
+import { inRegistry } from '../../store/in-registry.ts'
 import { changeOwnership, readOwnership } from '../../store/ownership-records.ts'
-import { inRegistry } from '../../store/records.ts'
 
 const pollInterval: Millis = 250
 /** After `up` or a takeover, the standby needs a moment. */

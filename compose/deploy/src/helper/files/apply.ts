@@ -3,7 +3,8 @@
  * container. A new file or directory appears at once, by renaming.
  */
 import fs, { constants, type PathLike } from 'node:fs'
-import { type Attributes, isWithin, parentOf, toBuffer } from '../protocol.ts'
+import type { Attributes } from '../protocol.ts'
+import { isWithin, parentOf, toBuffer } from './byte-paths.ts'
 import type { Manifest } from './manifest.ts'
 import { copyOf, type Plan, type Step } from './plan.ts'
 import { hashOf, readChunks, type Tree } from './tree.ts'

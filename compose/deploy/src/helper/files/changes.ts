@@ -1,5 +1,6 @@
 /** Sums up the steps of a synchronization for the user. */
-import { isWithin, type Mount, parentOf, type Report } from '../protocol.ts'
+import type { Mount, Report } from '../protocol.ts'
+import { isWithin, parentOf } from './byte-paths.ts'
 import { isSameAttributes } from './checkouts.ts'
 import type { Step } from './plan.ts'
 import type { Tree } from './tree.ts'

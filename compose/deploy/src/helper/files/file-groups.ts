@@ -3,7 +3,8 @@
  * so they form a group that is refreshed completely or not at all. An unknown file counts as data. A group only holds
  * back additions and edits, and never decides what is deleted. Pure.
  */
-import { isWithin, type Mount, nameOf, parentOf } from '../protocol.ts'
+import type { Mount } from '../protocol.ts'
+import { isWithin, nameOf, parentOf } from './byte-paths.ts'
 
 export interface Group {
   /** A directory, or a path without its extension. */

@@ -9,7 +9,7 @@ import { readFileSync } from 'node:fs'
 import { posix } from 'node:path'
 import { isNetworkFileSystem } from '../../model/data-kinds.ts'
 import type { Share } from '../../model/shared-data.ts'
-import { isWithin } from '../protocol.ts'
+import { isWithin } from './byte-paths.ts'
 import { resolveBelow } from './examine.ts'
 
 interface Mount {

@@ -6,7 +6,7 @@ import { execFile } from 'node:child_process'
 import fs from 'node:fs'
 import { promisify } from 'node:util'
 import { perlSources } from '../perl/sources.ts'
-import { toBuffer } from '../protocol.ts'
+import { toBuffer } from './byte-paths.ts'
 
 export interface WrittenFile {
   /** A string of bytes. */

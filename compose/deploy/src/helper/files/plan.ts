@@ -3,16 +3,8 @@
  * mount, a local change is applied only where the host still has what Rollcall put there. A path that the checkout lacks is removed only
  * if someone has deleted the path on purpose.
  */
-import {
-  type Attributes,
-  type Checkout,
-  type Entry,
-  isWithin,
-  type LocalEntry,
-  type Mount,
-  parentOf,
-  type Report,
-} from '../protocol.ts'
+import type { Attributes, Checkout, Entry, LocalEntry, Mount, Report } from '../protocol.ts'
+import { isWithin, parentOf } from './byte-paths.ts'
 import { attributesInData, attributesInMirror, isSameAttributes, originOf, wasDeleted } from './checkouts.ts'
 import { FileGroups, type Group, isHandwritten, isSource, stemOf } from './file-groups.ts'
 import type { Copy, Manifest } from './manifest.ts'

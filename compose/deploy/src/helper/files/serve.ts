@@ -19,16 +19,15 @@ import { projectsDirectory } from '../../model/host-paths.ts'
 import { type Channel, ChannelClosed } from '../channel.ts'
 import {
   type Hashes,
-  isWithin,
   type Listing,
   type LocalEntry,
   type Progress,
   protocolVersion,
   type Request,
   type TreeName,
-  toBuffer,
 } from '../protocol.ts'
 import { applySteps, recover, setOwner } from './apply.ts'
+import { isWithin, toBuffer } from './byte-paths.ts'
 import { changesOf } from './changes.ts'
 import { resolveBelow } from './examine.ts'
 import { examineHostPaths } from './host-paths.ts'

@@ -10,7 +10,8 @@ import {
   readlinkSync,
   readSync,
 } from 'node:fs'
-import { type Attributes, type Entry, parentOf, stampOf, toBuffer, toBytes } from '../protocol.ts'
+import { type Attributes, type Entry, stampOf } from '../protocol.ts'
+import { parentOf, toBuffer, toBytes } from './byte-paths.ts'
 import type { Copy } from './manifest.ts'
 
 export interface HostEntry extends Attributes {

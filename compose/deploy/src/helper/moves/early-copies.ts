@@ -7,8 +7,8 @@
 import { execFile } from 'node:child_process'
 import fs, { type BigIntStats } from 'node:fs'
 import { promisify } from 'node:util'
+import { toBuffer, toBytes } from '../files/byte-paths.ts'
 import { awaitWrites, suggestsDirectWrites, type WrittenFile } from '../files/pending-writes.ts'
-import { toBuffer, toBytes } from '../protocol.ts'
 
 /** A write within the same tick of the file system's clock leaves the ctime unchanged. In milliseconds. */
 const settlingTime = 2000

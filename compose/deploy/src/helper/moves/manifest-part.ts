@@ -1,8 +1,9 @@
 /** Carries over what the manifest knows about an item, so that `up` still tells the user's files from those that a container has written. */
 
 import type { ManifestEntry } from '../../model/moves/move-record.ts'
+import { isWithin } from '../files/byte-paths.ts'
 import { type Copy, Manifest } from '../files/manifest.ts'
-import { isWithin, type Mount } from '../protocol.ts'
+import type { Mount } from '../protocol.ts'
 
 /** The paths are relative to the item, and start with a slash unless they are empty. */
 export interface ManifestPart {

@@ -2,10 +2,10 @@
 import { createHash } from 'node:crypto'
 import fs, { type BigIntStats } from 'node:fs'
 import { posix } from 'node:path'
+import { toBuffer, toBytes } from '../files/byte-paths.ts'
 import { hasEntries, resolveBelow } from '../files/examine.ts'
 import { isSource } from '../files/file-groups.ts'
 import { MountTable } from '../files/mount-table.ts'
-import { toBuffer, toBytes } from '../protocol.ts'
 
 export interface Place {
   /** Without symbolic links. */

@@ -12,13 +12,13 @@ import type { ManifestEntry } from '../../model/moves/move-record.ts'
 import type { Contents, KeptMount } from '../../model/revision.ts'
 import { contentsOf, keptMountSizeMax, revisionsDirectory } from '../../model/revision.ts'
 import type { Channel } from '../channel.ts'
+import { isWithin, toBytes } from '../files/byte-paths.ts'
 import { resolveBelow } from '../files/examine.ts'
 import { Manifest } from '../files/manifest.ts'
 import { hashOf } from '../files/tree.ts'
 import { contentOf, listFiles } from '../local-files.ts'
 import { flushPaths } from '../moves/renames.ts'
 import { contentAt } from '../moves/survey.ts'
-import { isWithin, toBytes } from '../protocol.ts'
 
 type KeptFiles = NonNullable<KeptMount['files']>
 

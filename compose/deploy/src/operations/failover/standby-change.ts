@@ -4,8 +4,8 @@ import { awaitsFirstData, currentBacklog, currentMirror, fewHostsReason, stopped
 import { messageOf, Refusal } from '../../model/errors.ts'
 import { unitTitle } from '../../model/failover/failover-records.ts'
 import type { Resources } from '../../resources/resources.ts'
+import { inRegistry } from '../../store/in-registry.ts'
 import { readOwnership } from '../../store/ownership-records.ts'
-import { inRegistry } from '../../store/records.ts'
 import { beginDeployment } from '../projects/deployment.ts'
 
 /** The host for each unit, by the name of the unit. */

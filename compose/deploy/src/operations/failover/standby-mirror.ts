@@ -12,8 +12,8 @@ import type { MirrorMoment } from '../../recovery/mirror/mirror-records.ts'
 import { listBackups } from '../../resources/backups/backup-list.ts'
 import type { RecoveryHosts } from '../../resources/backups/recovery-hosts.ts'
 import type { Resources } from '../../resources/resources.ts'
+import { inRegistry } from '../../store/in-registry.ts'
 import { readOwnership } from '../../store/ownership-records.ts'
-import { inRegistry } from '../../store/records.ts'
 
 interface RecordedProject {
   name: string

@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto'
 import type { Millis } from 'registry/model'
 import { jobHoldsPrefix } from 'registry/scheduled-jobs'
 import type { Cluster } from '../../engine/cluster.ts'
-import { inRegistry } from '../../store/records.ts'
+import { inRegistry } from '../../store/in-registry.ts'
 
 const sessionTtl: Millis = 30_000
 const renewalInterval: Millis = 3000

@@ -5,7 +5,7 @@
 
 import { posix } from 'node:path'
 import type { Host } from '../../engine/hosts.ts'
-import { isWithin } from '../../helper/protocol.ts'
+import { isWithin } from '../../helper/files/byte-paths.ts'
 import type { InspectedVolume } from '../../model/docker-shapes.ts'
 import type { HostUnreachable } from '../../model/errors.ts'
 import { pathOnHost, projectsDirectory } from '../../model/host-paths.ts'

@@ -4,7 +4,7 @@
  */
 
 import { shellWord } from 'registry/shell-word'
-import { isWithin } from '../../helper/protocol.ts'
+import { isWithin } from '../../helper/files/byte-paths.ts'
 import { dataKindOf } from '../../model/data-kinds.ts'
 import { deviceOf, isSystemPath } from '../../model/data-places.ts'
 import type { ContainerSummary } from '../../model/docker-shapes.ts'

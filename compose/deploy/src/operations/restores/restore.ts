@@ -4,9 +4,9 @@
  */
 
 import type { Host } from '../../engine/hosts.ts'
+import { isWithin } from '../../helper/files/byte-paths.ts'
 import { fillFromImage } from '../../helper/image-content.ts'
 import type { EmptyDirectory } from '../../helper/moves/empty-directories.ts'
-import { isWithin } from '../../helper/protocol.ts'
 import { sourcesOf, sourcesOverlap } from '../../model/backups/backed-up-containers.ts'
 import { isOtherData } from '../../model/backups/backup-choice.ts'
 import { momentOf, timeText } from '../../model/backups/backup-order.ts'

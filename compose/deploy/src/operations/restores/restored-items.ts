@@ -1,6 +1,6 @@
 /** Finds the volumes and directories of a restore on the hosts, and sorts them by what happens to each. Changes nothing. */
 import type { Host } from '../../engine/hosts.ts'
-import { isWithin } from '../../helper/protocol.ts'
+import { isWithin } from '../../helper/files/byte-paths.ts'
 import { type DataChoice, isOtherData, type WantedData } from '../../model/backups/backup-choice.ts'
 import { type Backup, momentOf, rankBackups } from '../../model/backups/backup-order.ts'
 import { type MountList, mountListOf } from '../../model/backups/mount-list.ts'

@@ -2,8 +2,8 @@
 
 import { randomBytes } from 'node:crypto'
 import { posix } from 'node:path'
+import { toBytes } from '../../helper/files/byte-paths.ts'
 import { listFiles } from '../../helper/local-files.ts'
-import { toBytes } from '../../helper/protocol.ts'
 import { messageOf } from '../../model/errors.ts'
 import type { Placement } from '../../model/placement/placement-shapes.ts'
 import { projectMountsOf } from '../../model/placement/project-data.ts'

@@ -11,7 +11,7 @@ import type { ContainerOnHost } from '../../engine/hosts.ts'
 import { inspect } from '../../engine/hosts.ts'
 import type { ContainerDetails } from '../../model/docker-shapes.ts'
 import type { Resources } from '../../resources/resources.ts'
-import { inRegistry } from '../../store/records.ts'
+import { inRegistry } from '../../store/in-registry.ts'
 
 interface Instance {
   /** The check through which the registrator tells the container's phase and Docker's health status. */

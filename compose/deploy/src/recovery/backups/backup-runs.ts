@@ -1,12 +1,12 @@
 /** Makes backups: one copy of a project's data, and then an upload for each service and target. No upload waits for another target. */
 
-import type { BackupNotice } from 'registry/backup-reports'
 import type { Millis } from 'registry/model'
 import { type BackupJob, repositoryNameOf } from '../../model/backups/recovery-plan.ts'
 import type { Snapshot } from '../../model/backups/snapshots.ts'
 import { messageOf } from '../../model/errors.ts'
 import { SerialQueues } from '../../model/serial-queues.ts'
 import type { RecoveryContext } from '../context.ts'
+import type { BackupOutcome } from '../control.ts'
 import { addToIndex, hasLocalRepository, localRepository } from '../repositories.ts'
 import { NoRoomForCopy, type Stagings } from '../staging.ts'
 import { uploadNotices } from './backup-notices.ts'
@@ -16,22 +16,6 @@ import { DirectReadings } from './direct-readings.ts'
 import { copyMoment, type MomentCopy, type ServiceCopy } from './moment-copy.ts'
 import type { TaskHistory } from './task-history.ts'
 import { uploadView } from './view-upload.ts'
-
-/** Of one service. */
-export interface BackupOutcome {
-  /** 0 if no copy was made. */
-  at: Millis
-  /** Equal for the services that were frozen together. */
-  counter?: number
-  bytes: number
-  pause: Millis
-  /** Explains each mount that the backup leaves out. */
-  skipped: string[]
-  /** By the title of each repository; '' for a success. */
-  failures: Record<string, string>
-  /** The scheduler adds the notices after the run. */
-  notices?: BackupNotice[]
-}
 
 /** Neither promise is ever rejected. */
 interface BackupRun {

@@ -4,7 +4,7 @@
  */
 import fs from 'node:fs'
 import { posix } from 'node:path'
-import { isWithin } from '../../helper/protocol.ts'
+import { isWithin } from '../../helper/files/byte-paths.ts'
 import { messageOf } from '../../model/errors.ts'
 import type { RecoveryContext } from '../context.ts'
 import type { DataItem } from '../data-items.ts'

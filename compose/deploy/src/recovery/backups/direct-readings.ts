@@ -7,7 +7,7 @@
  * file again. As a check, restic reads all files once a day, and in the first upload that has no such record.
  */
 import type { Millis } from 'registry/model'
-import { toBytes } from '../../helper/protocol.ts'
+import { toBytes } from '../../helper/files/byte-paths.ts'
 import type { RecoveryContext } from '../context.ts'
 import { flushFileSystem } from '../programs.ts'
 import { visitFilesInSlices } from '../trees/file-slices.ts'

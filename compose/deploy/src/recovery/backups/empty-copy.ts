@@ -1,7 +1,7 @@
 /** The copy of disposable data: the directory with its owner, mode and attributes, and without its entries. */
 import fs from 'node:fs'
 import { posix } from 'node:path'
-import { toBytes } from '../../helper/protocol.ts'
+import { toBytes } from '../../helper/files/byte-paths.ts'
 import { setMetadata } from '../directory-metadata.ts'
 import { listedEntryOf, readAttributes } from '../trees/tree.ts'
 

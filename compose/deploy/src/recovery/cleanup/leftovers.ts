@@ -1,7 +1,7 @@
 /** The host's side of `docker rollcall prune`. The host finds the data by its names, so no record can choose another path. */
 import { posix } from 'node:path'
+import { isWithin } from '../../helper/files/byte-paths.ts'
 import { MountTable } from '../../helper/files/mount-table.ts'
-import { isWithin } from '../../helper/protocol.ts'
 import {
   type BackupSource,
   type DataSet,

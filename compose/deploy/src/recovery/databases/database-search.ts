@@ -1,6 +1,7 @@
 /** Tells whether a mount holds a database, for which no advice may suggest `write-once`. */
+
+import { nameOf } from '../../helper/files/byte-paths.ts'
 import { MountTable } from '../../helper/files/mount-table.ts'
-import { nameOf } from '../../helper/protocol.ts'
 import { SerialQueues } from '../../model/serial-queues.ts'
 import type { RecoveryContext } from '../context.ts'
 import type { DataItem } from '../data-items.ts'

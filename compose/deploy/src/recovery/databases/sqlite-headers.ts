@@ -1,6 +1,6 @@
 /** Recognizes SQLite databases during repeated walks over one tree. Reads the header of another file again only after a change. */
 import fs from 'node:fs'
-import { toBytes } from '../../helper/protocol.ts'
+import { toBytes } from '../../helper/files/byte-paths.ts'
 import { isSqlite } from '../edited-files.ts'
 import { Fingerprints, fingerprintOf } from '../fingerprints.ts'
 import { quietUntilNow } from '../trees/settled-stamps.ts'

@@ -2,7 +2,7 @@
 import type { Millis } from 'registry/model'
 import { messageOf } from '../../model/errors.ts'
 import { backlogInterval } from '../../model/failover/round-schedule.ts'
-import type { FailoverContext } from '../context.ts'
+import type { FailoverContext } from './failover-context.ts'
 
 interface Pace {
   /** The least time between the beginnings of two attempts. */

@@ -8,7 +8,7 @@ import { restoreTag } from '../../engine/placeholders.ts'
 import { type FailoverPlan, type PlannedContainer, placeholderNameOf } from '../../model/failover/failover-plan.ts'
 import { placeholderRequest, planLabel } from '../../model/failover/placeholder-request.ts'
 import { jsonLabel } from '../../model/stored-json.ts'
-import type { FailoverContext } from '../context.ts'
+import type { FailoverContext } from './failover-context.ts'
 
 /** The digests of each image of a container. */
 const notesSchema = z.array(z.object({ target: z.string(), version: z.array(z.string()) }))

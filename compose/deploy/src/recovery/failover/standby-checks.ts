@@ -10,9 +10,9 @@ import { directoryOf } from '../../model/host-paths.ts'
 import { composeIdentity } from '../../model/labels.ts'
 import { clashOf, type PublishedPort } from '../../model/placement/ports.ts'
 import { requestedMounts } from '../../model/requested-project.ts'
-import type { FailoverContext } from '../context.ts'
 import type { HostSurvey, SurveyRequest } from '../host-survey.ts'
 import type { CallWorker } from '../worker-process.ts'
+import type { FailoverContext } from './failover-context.ts'
 import { restoreTags } from './placeholder.ts'
 
 const checkInterval: Millis = 30_000

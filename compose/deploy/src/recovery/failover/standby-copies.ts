@@ -2,10 +2,10 @@
 import type { Millis } from 'registry/model'
 import type { Ownership } from 'registry/ownership'
 import { dataObstacle } from '../../model/failover/failover-policy.ts'
-import type { FailoverContext } from '../context.ts'
 import type { StandbyState } from '../mirror/standby-data.ts'
 import type { PlanWithData } from '../mirror/unit-parts.ts'
 import type { CallWorker } from '../worker-process.ts'
+import type { FailoverContext } from './failover-context.ts'
 import { handoverIndexOf } from './former-owner.ts'
 import type { PeerState } from './heartbeats.ts'
 

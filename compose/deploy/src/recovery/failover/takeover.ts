@@ -8,7 +8,7 @@ import type { Millis } from 'registry/model'
 import { lossText, type Ownership, oldestAllowedData, takeoversMax } from 'registry/ownership'
 import { unitNameOf } from '../../model/failover/failover-plan.ts'
 import { timing } from '../../model/failover/ownership-machine.ts'
-import type { FailoverContext } from '../context.ts'
+import type { FailoverContext } from './failover-context.ts'
 import type { UnitState } from './failover-files.ts'
 import type { FailoverParts, UnitServices } from './failover-parts.ts'
 

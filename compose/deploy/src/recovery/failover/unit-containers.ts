@@ -10,7 +10,7 @@ import { type FailoverPlan, membersOf, otherUsersOf, permitPathOf } from '../../
 import type { Facts } from '../../model/failover/ownership-machine.ts'
 import { composeIdentity, projectLabel, takeoverLabel } from '../../model/labels.ts'
 import { union } from '../../model/lists.ts'
-import type { FailoverContext } from '../context.ts'
+import type { FailoverContext } from './failover-context.ts'
 import type { UnitState } from './failover-files.ts'
 import { restoreTags } from './placeholder.ts'
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import type { FailoverPlan } from '../../model/failover/failover-plan.ts'
-import type { FailoverContext } from '../context.ts'
 import { BackgroundSteps } from './background-steps.ts'
+import type { FailoverContext } from './failover-context.ts'
 import type { UnitState } from './failover-files.ts'
 import { batching } from './fence.ts'
 import { UnitFence } from './unit-fence.ts'

@@ -2,8 +2,8 @@
 import type { Millis } from 'registry/model'
 import { type FailoverPlan, fixedAddressesOf, unitNameOf } from '../../model/failover/failover-plan.ts'
 import { timing } from '../../model/failover/ownership-machine.ts'
-import type { FailoverContext } from '../context.ts'
 import type { BackgroundSteps } from './background-steps.ts'
+import type { FailoverContext } from './failover-context.ts'
 import type { UnitState } from './failover-files.ts'
 
 /** How often an unchanged fence is set again, because a reload of the firewall removes the table. */

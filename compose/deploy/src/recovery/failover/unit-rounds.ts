@@ -10,11 +10,11 @@ import {
   roundInterval,
   smoothed,
 } from '../../model/failover/round-schedule.ts'
-import type { FailoverContext } from '../context.ts'
 import type { RoundOutcome, RoundRequest } from '../mirror/mirror-sender.ts'
 import type { PlanWithData } from '../mirror/unit-parts.ts'
 import type { CallWorker } from '../worker-process.ts'
 import type { BackgroundSteps } from './background-steps.ts'
+import type { FailoverContext } from './failover-context.ts'
 
 export type RoundTarget = Pick<RoundRequest, 'epoch' | 'swaps' | 'standby'>
 

@@ -2,6 +2,7 @@
  * The holder's side: decides when each repository that this host no longer receives is passed on to its receiver. One history travels at a
  * time. A change of the receiver ends the pass, so two hosts never delete their repositories on each other's word.
  */
+
 import type { BackupNotice, BackupReport } from 'registry/backup-reports'
 import type { Millis } from 'registry/model'
 import * as z from 'zod/mini'
@@ -9,16 +10,9 @@ import { type DataSet, type HeldBackup, repositoryNameOf } from '../../model/bac
 import { messageOf } from '../../model/errors.ts'
 import { SerialQueues } from '../../model/serial-queues.ts'
 import type { RecoveryContext } from '../context.ts'
+import type { PassOutcome } from '../control.ts'
 import type { Upkeep } from '../upkeep/upkeep.ts'
 import { passHistory } from './history-pass.ts'
-
-export interface PassOutcome {
-  /** Of the repository. */
-  name: string
-  receiver: string
-  /** '' if the receiver has the history, and this host has deleted its repository. */
-  failure: string
-}
 
 /** Field names are stored; never rename them. */
 const holdSchema = z.object({

@@ -4,7 +4,7 @@
  */
 import type { BigIntStats } from 'node:fs'
 import { posix } from 'node:path'
-import { toBytes } from '../../helper/protocol.ts'
+import { toBytes } from '../../helper/files/byte-paths.ts'
 import type { RecoveryContext } from '../context.ts'
 import { SqliteHeaders } from '../databases/sqlite-headers.ts'
 import { EditedFiles, sqliteFilesOf } from '../edited-files.ts'

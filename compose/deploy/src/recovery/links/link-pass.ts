@@ -6,7 +6,7 @@
  * Nothing else may change the tree.
  */
 import fs, { type BigIntStats } from 'node:fs'
-import { nameOf, toBuffer, toBytes } from '../../helper/protocol.ts'
+import { nameOf, toBuffer, toBytes } from '../../helper/files/byte-paths.ts'
 import { createDirectory, setMetadata } from '../directory-metadata.ts'
 import { Fingerprints, fingerprintOf } from '../fingerprints.ts'
 import { quietUntilNow } from '../trees/settled-stamps.ts'

@@ -6,7 +6,7 @@
  */
 import { posix } from 'node:path'
 import type { Millis } from 'registry/model'
-import { toBuffer } from '../../helper/protocol.ts'
+import { toBuffer } from '../../helper/files/byte-paths.ts'
 import type { BackupJob } from '../../model/backups/recovery-plan.ts'
 import type { ViewedItem } from '../backups/backup-views.ts'
 import type { DataItem } from '../data-items.ts'

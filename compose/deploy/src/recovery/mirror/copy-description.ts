@@ -3,7 +3,7 @@
  * that it never delays a takeover. Its result counts only while nothing changes the copy.
  */
 import fs from 'node:fs'
-import { toBytes } from '../../helper/protocol.ts'
+import { toBytes } from '../../helper/files/byte-paths.ts'
 import { coarseSums } from '../trees/block-sums.ts'
 import { isData } from '../trees/foreign-entries.ts'
 import {

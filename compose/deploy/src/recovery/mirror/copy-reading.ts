@@ -1,7 +1,7 @@
 /** Reads single entries of the standby's copy from its disk, for the daily check. */
 import fs from 'node:fs'
 import { posix } from 'node:path'
-import { toBytes } from '../../helper/protocol.ts'
+import { toBytes } from '../../helper/files/byte-paths.ts'
 import { type BlockSums, type FileReading, readSums } from '../trees/block-sums.ts'
 import { walkPaths } from '../trees/selection.ts'
 import type { ListedEntry } from '../trees/tree.ts'

@@ -1,8 +1,8 @@
 /** Begins a mirror with files that the host has already, so that only the differences travel. The first round compares all of these files. */
 import fs from 'node:fs'
 import { posix } from 'node:path'
+import { isWithin } from '../../helper/files/byte-paths.ts'
 import { MountTable } from '../../helper/files/mount-table.ts'
-import { isWithin } from '../../helper/protocol.ts'
 import {
   type UnpackedList,
   unpackedDirectoriesIn,

@@ -2,7 +2,7 @@
 import { formatDuration } from 'registry/duration'
 import type { Millis } from 'registry/model'
 import type { MirrorProblem } from 'registry/ownership'
-import { toBuffer } from '../../helper/protocol.ts'
+import { toBuffer } from '../../helper/files/byte-paths.ts'
 import { dataKeyOf } from '../../model/backups/snapshots.ts'
 import type { ContainerDetails, InspectedVolume } from '../../model/docker-shapes.ts'
 import { messageOf } from '../../model/errors.ts'

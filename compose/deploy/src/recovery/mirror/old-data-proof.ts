@@ -4,7 +4,7 @@
  */
 import fs from 'node:fs'
 import type { Millis } from 'registry/model'
-import { toBuffer } from '../../helper/protocol.ts'
+import { toBuffer } from '../../helper/files/byte-paths.ts'
 import { messageOf } from '../../model/errors.ts'
 import { union } from '../../model/lists.ts'
 import type { RecoveryContext } from '../context.ts'

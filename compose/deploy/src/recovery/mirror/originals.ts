@@ -1,7 +1,7 @@
 /** Describes the volumes and paths that the owner copies to the mirror. */
 import fs from 'node:fs'
+import { isWithin, toBuffer } from '../../helper/files/byte-paths.ts'
 import { MountTable } from '../../helper/files/mount-table.ts'
-import { isWithin, toBuffer } from '../../helper/protocol.ts'
 import type { RecoveryContext } from '../context.ts'
 import { type DataItem, hasReliableTimes } from '../data-items.ts'
 import type { Listing } from '../trees/tree.ts'

@@ -1,8 +1,8 @@
 /** Keeps what a mirror is about to lose, under the names of old data, so that `docker rollcall prune` finds it. */
 import fs from 'node:fs'
 import { posix } from 'node:path'
+import { toBuffer, toBytes } from '../../helper/files/byte-paths.ts'
 import { flushPaths } from '../../helper/moves/renames.ts'
-import { toBuffer, toBytes } from '../../helper/protocol.ts'
 import { changeId } from '../../model/moves/move-paths.ts'
 import { dataIdentityOf } from '../backups/data-identities.ts'
 import type { RecoveryContext } from '../context.ts'

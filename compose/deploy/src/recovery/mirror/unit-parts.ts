@@ -1,5 +1,5 @@
 /** Finds the volumes and paths of a unit on this host, from the unit's plan. The owner and the standby give each part the same key. */
-import { isWithin } from '../../helper/protocol.ts'
+import { isWithin } from '../../helper/files/byte-paths.ts'
 import type { BackupJob } from '../../model/backups/recovery-plan.ts'
 import type { InspectedVolume } from '../../model/docker-shapes.ts'
 import { type FailoverData, type FailoverPlan, plannedMounts } from '../../model/failover/failover-plan.ts'

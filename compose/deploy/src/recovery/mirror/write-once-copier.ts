@@ -7,7 +7,7 @@
  * That does not hold for a file that is edited. This class recognizes such files, and leaves them to the rules for ordinary data.
  */
 import type { Millis } from 'registry/model'
-import { parentOf } from '../../helper/protocol.ts'
+import { parentOf } from '../../helper/files/byte-paths.ts'
 import type { RecoveryContext } from '../context.ts'
 import { EditedFiles, isSqlite, sqliteFilesOf } from '../edited-files.ts'
 import type { Differences } from '../trees/differences.ts'

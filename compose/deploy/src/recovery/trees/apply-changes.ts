@@ -5,7 +5,7 @@
 import fs from 'node:fs'
 import { posix } from 'node:path'
 import type { Channel } from '../../helper/channel.ts'
-import { parentOf, toBuffer, toBytes } from '../../helper/protocol.ts'
+import { parentOf, toBuffer, toBytes } from '../../helper/files/byte-paths.ts'
 import { flushFileSystem, flushFiles, removePaths } from '../programs.ts'
 import { isTurnOver, nextTurn } from '../turns.ts'
 import type { Change, Source } from './changes.ts'

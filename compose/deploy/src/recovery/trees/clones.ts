@@ -1,7 +1,7 @@
 /** Clones large files during a pause, where reflinks work, so that a pass can read them after the pause. */
 import fs from 'node:fs'
 import { posix } from 'node:path'
-import { toBuffer } from '../../helper/protocol.ts'
+import { toBuffer } from '../../helper/files/byte-paths.ts'
 import { pathOfDescriptor } from './walk.ts'
 
 /** @param ready as in `PassTarget` */

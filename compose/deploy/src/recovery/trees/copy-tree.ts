@@ -4,7 +4,7 @@
  *
  * In write-once data, a directory with a stamp has exactly the names that the original had at that stamp.
  */
-import { nameOf, parentOf } from '../../helper/protocol.ts'
+import { nameOf, parentOf } from '../../helper/files/byte-paths.ts'
 import { detached, hasPackedStamp, inodeOfPacked, isPackable, packEntry, unpackEntry } from './packed-entries.ts'
 import { type Entry, isDirectory } from './tree.ts'
 

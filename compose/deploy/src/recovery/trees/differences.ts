@@ -1,5 +1,5 @@
 /** What a scan has found. Every entry of a large tree may have changed, so the entries stay packed until a pass takes them. Pure. */
-import { parentOf } from '../../helper/protocol.ts'
+import { parentOf } from '../../helper/files/byte-paths.ts'
 import type { CopyTree } from './copy-tree.ts'
 import { detached, packListed, unpackListed } from './packed-entries.ts'
 import { isDirectory, type ListedEntry, listedEntryOf, typeOf } from './tree.ts'

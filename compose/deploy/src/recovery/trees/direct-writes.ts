@@ -4,11 +4,20 @@
  * Reads each container's own /proc, because AppArmor hides the descriptors of the host's processes. Never touches the target of a
  * descriptor, which may lie on a share that hangs. Misses the host's programs, and a program that closes a file with writes in flight.
  */
+
 import fs from 'node:fs'
 import { suggestsDirectWrites } from '../../helper/files/pending-writes.ts'
+import type { ContainerDetails } from '../../model/docker-shapes.ts'
 import { isTurnOver, nextTurn } from '../turns.ts'
-import type { Writers } from '../writers.ts'
 import type { ListedEntry } from './tree.ts'
+
+/** The containers that can write to some data. */
+export interface Writers {
+  /** Where the host's root directory is mounted. */
+  root: string
+  /** Asks Docker. Includes stopped containers. */
+  find(): Promise<readonly ContainerDetails[]>
+}
 
 type MayWriteDirectly = (file: Pick<ListedEntry, 'inode' | 'size'>) => boolean
 

@@ -3,7 +3,7 @@
  *
  * The tree changes only when a pass is complete. At any time, the tree therefore describes the copy after all passes so far.
  */
-import { parentOf } from '../../helper/protocol.ts'
+import { parentOf } from '../../helper/files/byte-paths.ts'
 import { blockSize, type ChangedBlocks } from './block-sums.ts'
 import { type Change, encodeChange, type Source } from './changes.ts'
 import type { CopyTree } from './copy-tree.ts'

@@ -2,7 +2,7 @@
  * Finds the write-once files that other files have replaced under their names. If such a file is deleted just after a moment, a later scan
  * cannot tell that the copy has the file of an earlier row. The search therefore runs at the moment itself, and reads only stamps.
  */
-import { parentOf } from '../../helper/protocol.ts'
+import { parentOf } from '../../helper/files/byte-paths.ts'
 import type { CopyTree } from './copy-tree.ts'
 import { isReplaced, stampOf } from './tree.ts'
 import { knownFilesMax } from './tree-scan.ts'

@@ -1,5 +1,5 @@
 /** Limits a walk to some paths and the directories above these paths. Paths are as in `tree.ts`. */
-import { nameOf, parentOf } from '../../helper/protocol.ts'
+import { nameOf, parentOf } from '../../helper/files/byte-paths.ts'
 import { type FoundEntry, type Selection, type WalkSettings, walkTree } from './walk.ts'
 
 /** The paths may come from another host, so a name that leads out of its directory is left out. */

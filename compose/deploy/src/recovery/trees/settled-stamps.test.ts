@@ -3,7 +3,7 @@ import fs from 'node:fs'
 import { put } from '../../../test/file-site.ts'
 import { listEntries } from '../../../test/listed-entries.ts'
 import type { ContainerDetails } from '../../model/docker-shapes.ts'
-import type { Writers } from '../writers.ts'
+import type { Writers } from './direct-writes.ts'
 import { settleListed } from './settled-stamps.ts'
 
 describe('the settling of stamps', () => {

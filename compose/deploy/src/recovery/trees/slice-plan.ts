@@ -4,7 +4,7 @@
  * A file continues the entry that had its inode, or else its size and time, or else its path. Any choice is correct, because the checksums
  * decide what is sent; a good choice saves the transfer of a renamed file.
  */
-import { parentOf } from '../../helper/protocol.ts'
+import { parentOf } from '../../helper/files/byte-paths.ts'
 import type { Source } from './changes.ts'
 import type { CopyTree } from './copy-tree.ts'
 import { type Entry, isDirectory, isFile, type ListedEntry, type Listing, typeOf } from './tree.ts'

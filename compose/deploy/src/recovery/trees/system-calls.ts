@@ -2,7 +2,7 @@
  * The system calls for files that Node lacks: extended attributes, exact times, devices and holes. Perl, which every Debian image has, makes
  * a list of these calls in one run. Paths are strings of bytes, and no call follows a symbolic link at the end of its path.
  */
-import { toBuffer } from '../../helper/protocol.ts'
+import { toBuffer } from '../../helper/files/byte-paths.ts'
 import { runProgram } from '../programs.ts'
 
 /**

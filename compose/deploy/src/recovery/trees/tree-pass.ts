@@ -5,7 +5,7 @@
  * The names come first, in one pass. The content follows in as many passes as it needs, and a later slice can continue a large file.
  */
 import fs from 'node:fs'
-import { toBytes } from '../../helper/protocol.ts'
+import { toBytes } from '../../helper/files/byte-paths.ts'
 import { isTurnOver, nextTurn } from '../turns.ts'
 import { readRegions, regionSize } from './block-sums.ts'
 import type { Clones, ReadClone } from './clones.ts'

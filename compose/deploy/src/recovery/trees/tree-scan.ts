@@ -5,7 +5,7 @@
  * directories, the files of the changed directories, and the young files.
  */
 import fs, { type BigIntStats } from 'node:fs'
-import { nameOf, parentOf, toBytes } from '../../helper/protocol.ts'
+import { nameOf, parentOf, toBytes } from '../../helper/files/byte-paths.ts'
 import type { CopyTree } from './copy-tree.ts'
 import { Differences } from './differences.ts'
 import type { IsSettled } from './settled-stamps.ts'

@@ -5,7 +5,7 @@
  */
 import fs, { type BigIntStats } from 'node:fs'
 import type { Millis } from 'registry/model'
-import { toBuffer, toBytes } from '../../helper/protocol.ts'
+import { toBuffer, toBytes } from '../../helper/files/byte-paths.ts'
 import type { BlockSums } from './block-sums.ts'
 import { type SystemCall, systemCalls } from './system-calls.ts'
 import { type FoundEntry, pathOfDescriptor, unlessVanished } from './walk.ts'

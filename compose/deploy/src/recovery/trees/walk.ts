@@ -4,7 +4,7 @@
  * A container can replace any directory with a link to the host's files, so the walk reaches each entry through the descriptor of its directory.
  */
 import fs, { type BigIntStats } from 'node:fs'
-import { toBuffer, toBytes } from '../../helper/protocol.ts'
+import { toBuffer, toBytes } from '../../helper/files/byte-paths.ts'
 import { isTurnOver, nextTurn } from '../turns.ts'
 import { isData } from './foreign-entries.ts'
 

@@ -1,6 +1,6 @@
 /** The write-once files that an upload may still be writing to. Each scan examines these files again. Pure. */
 import type { Millis } from 'registry/model'
-import { parentOf } from '../../helper/protocol.ts'
+import { parentOf } from '../../helper/files/byte-paths.ts'
 import type { CopyTree } from './copy-tree.ts'
 import { detached } from './packed-entries.ts'
 

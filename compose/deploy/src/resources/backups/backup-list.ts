@@ -9,7 +9,7 @@ import { readableTargets, repositoryNameOf } from '../../model/backups/recovery-
 import type { Snapshot } from '../../model/backups/snapshots.ts'
 import { HostUnreachable, messageOf } from '../../model/errors.ts'
 import { highestEpochOf, type ProjectRecord } from '../../model/project-record.ts'
-import { inRegistry } from '../../store/records.ts'
+import { inRegistry } from '../../store/in-registry.ts'
 import { readSettings, settingsVersion } from './backup-settings.ts'
 import type { RecoveryHosts } from './recovery-hosts.ts'
 

@@ -17,7 +17,7 @@ import {
 } from '../../model/backups/recovery-plan.ts'
 import type { ContainerSummary } from '../../model/docker-shapes.ts'
 import { HostUnreachable, Refusal } from '../../model/errors.ts'
-import type { BackupOutcome } from '../../recovery/backups/backup-runs.ts'
+import type { BackupOutcome } from '../../recovery/control.ts'
 import type { RecoveryOperations } from '../../recovery/serve-recovery.ts'
 
 type RecoveryClient = HelperClient<RecoveryOperations>

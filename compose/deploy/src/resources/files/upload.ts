@@ -1,18 +1,9 @@
 /** The plugin's side of the synchronization of one tree. */
 
 import type { Channel } from '../../helper/channel.ts'
+import { isWithin, toBuffer } from '../../helper/files/byte-paths.ts'
 import { contentOf, type LocalMount, listFiles } from '../../helper/local-files.ts'
-import type { Owner } from '../../helper/protocol.ts'
-import {
-  type Hashes,
-  isWithin,
-  type Listing,
-  type Progress,
-  type Report,
-  type Request,
-  type TreeName,
-  toBuffer,
-} from '../../helper/protocol.ts'
+import type { Hashes, Listing, Owner, Progress, Report, Request, TreeName } from '../../helper/protocol.ts'
 import { Refusal } from '../../model/errors.ts'
 
 const heartbeatInterval = 20_000
