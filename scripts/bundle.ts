@@ -28,7 +28,7 @@ for (const [program, entry] of Object.entries(programs)) {
   const companions = {
     starter: 'registrator/src/starter/main.ts',
     entry: 'registrator/src/entry/main.ts',
-    recovery: 'compose/deploy/src/recovery/main.ts',
+    recovery: 'compose/recovery/src/main.ts',
   }
   const entries = { [program]: entry, ...(program === 'registrator' && companions) }
   await bundleParts(entries, folder)

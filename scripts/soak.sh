@@ -51,7 +51,7 @@
 #   scripts/soak.sh move-speed [MEGABYTES]  PostgreSQL moves while a client writes: its downtime against `tar | ssh` (default 1,000; as root)
 #   scripts/soak.sh backup-speed [MEGABYTES]  PostgreSQL on XFS and ext4: the pause of a backup, and a restore against plain restic (as root)
 #   scripts/soak.sh failover-speed [ROUNDS]  the time from a power cut until a service runs on its standby, against Docker Swarm (as root)
-#   scripts/soak.sh failover-speed [--idle MINUTES] [--row ROW]...  the loss, the pauses and the cost of mirrors; scripts/bench/takeover.ts describes a row (as root)
+#   scripts/soak.sh failover-speed [--idle MINUTES] [--row ROW]...  the loss, the pauses and the cost of mirrors; test/bench/takeover.ts describes a row (as root)
 #   scripts/soak.sh quickstart [PROGRAM]     the quickstart on three hosts, and two power cuts, with Traefik 3, or that program (as root)
 #   scripts/soak.sh registrator        the registrator's figures: to DNS, many containers, cycles (as root)
 #   scripts/soak.sh explore            every state of three Raft cores within bounds
@@ -76,9 +76,9 @@ soak() {
     agents) node scripts/tools/sim.ts --profile agents --seeds "${count:-500}" ;;
     gossip) SEEDS=${count:-2000} mocha registry/src/gossip/random.test.ts ;;
     swarm)
-      node scripts/bench/swarm.ts --crashes 20
-      node scripts/bench/swarm.ts --curve 10,30,100,300,1000 --minutes 3
-      node scripts/bench/swarm.ts --minutes "${count:-60}" --loss 0,0.05,0.1,0.2 --pause 2000
+      node test/bench/swarm.ts --crashes 20
+      node test/bench/swarm.ts --curve 10,30,100,300,1000 --minutes 3
+      node test/bench/swarm.ts --minutes "${count:-60}" --loss 0,0.05,0.1,0.2 --pause 2000
       ;;
     fuzz-gossip) FUZZ=${count:-10000000} mocha registry/src/gossip/fuzz.test.ts ;;
     fuzz-rpc) FUZZ=${count:-10000000} mocha registry/src/replica/frames.test.ts registry/src/agent/rpc/rpc-channel-fuzz.test.ts ;;
@@ -87,8 +87,8 @@ soak() {
       FUZZ=${count:-10000000} mocha registry/src/dns/fuzz.test.ts
       AGREE=$((${count:-10000000} / 10)) mocha registry/src/formats/dns/codec.test.ts --grep dns-packet
       ;;
-    dns-saturation) node scripts/soak/dns-saturation.ts "${count:-600}" ;;
-    busy-cores) node scripts/soak/busy-cores.ts "${count:-600}" ;;
+    dns-saturation) node test/soak/dns-saturation.ts "${count:-600}" ;;
+    busy-cores) node test/soak/busy-cores.ts "${count:-600}" ;;
     dns-changes) CHANGES=${count:-1000} mocha registry/test/processes/dns-changes.test.ts ;;
     idle)
       # Both ends are in one process.
@@ -105,7 +105,7 @@ soak() {
       echo "PROPERTIES=$PROPERTIES"
       mocha registry/test/peer/calls.test.ts
       ;;
-    go-library) scripts/soak/go-library.sh "$count" ;;
+    go-library) test/soak/go-library.sh "$count" ;;
     waits)
       [[ -n ${CONSUL:-} ]] || scripts/peer-consul.sh
       export WRITES=${count:-5000} PROPERTIES=${PROPERTIES:-$RANDOM}
@@ -121,14 +121,14 @@ soak() {
     slow-disk)
       for node in host1 host2 host3; do
         echo "-- $node"
-        SLOW_NODE=$node NODE_OPTIONS="--require \"$PWD/scripts/soak/slow-disk.cjs\"" mocha "${count:-registry/test/processes/*.test.ts}"
+        SLOW_NODE=$node NODE_OPTIONS="--require \"$PWD/test/soak/slow-disk.cjs\"" mocha "${count:-registry/test/processes/*.test.ts}"
       done
       ;;
     explore) EXPLORE=whole mocha registry/test/explore/explore.test.ts ;;
-    seeded) node scripts/soak/seeded.ts ;;
+    seeded) node test/soak/seeded.ts ;;
     upgrades)
-      node scripts/bench/upgrades.ts --rounds "${count:-100}"
-      node scripts/bench/upgrades.ts --from today --rounds "${count:-100}"
+      node test/bench/upgrades.ts --rounds "${count:-100}"
+      node test/bench/upgrades.ts --from today --rounds "${count:-100}"
       ;;
     faults) DURATION=${count:-600} mocha registry/test/processes/faults.test.ts ;;
     cuts)
@@ -140,19 +140,19 @@ soak() {
       ;;
     network)
       scripts/hosts.sh install
-      node scripts/soak/network-rounds.ts --speed --minutes "${count:-20}"
+      node test/soak/network-rounds.ts --speed --minutes "${count:-20}"
       ;;
     nat)
       ROLLCALL_HOSTS_LAYOUT=internet scripts/hosts.sh install
       debian_need yes ping:iputils-ping tcpdump:tcpdump wg-quick:wireguard-tools wireguard-go:wireguard-go
-      node scripts/soak/nat-rounds.ts --minutes "${count:-10}" --rounds "${3:-10}"
+      node test/soak/nat-rounds.ts --minutes "${count:-10}" --rounds "${3:-10}"
       ;;
     nat-speed)
       ROLLCALL_HOSTS_LAYOUT=internet scripts/hosts.sh install
       debian_need yes ping:iputils-ping
-      node scripts/bench/nat-speed.ts --rounds "${count:-15}"
+      node test/bench/nat-speed.ts --rounds "${count:-15}"
       ;;
-    kernel-relay) scripts/soak/kernel-relay.sh ;;
+    kernel-relay) test/soak/kernel-relay.sh ;;
     real-host)
       if [[ $EUID != 0 || $(uname -m) != x86_64 ]]; then
         echo "scripts/soak.sh real-host: expected root on x86_64, found $(id -un) on $(uname -m)" >&2
@@ -160,47 +160,47 @@ soak() {
       fi
       scripts/hosts.sh install
       debian_need yes qemu-system-x86_64:qemu-system-x86 mke2fs:e2fsprogs python3:python3
-      scripts/soak/real-host/system.sh >/dev/null
-      mocha --bail --fail-zero --grep "${count:-.}" scripts/soak/{rented-server,real-host}.ts
+      test/soak/real-host/system.sh >/dev/null
+      mocha --bail --fail-zero --grep "${count:-.}" test/soak/{rented-server,real-host}.ts
       ;;
     names)
       scripts/hosts.sh install
-      node scripts/soak/names-rounds.ts --minutes "${count:-20}"
+      node test/soak/names-rounds.ts --minutes "${count:-20}"
       ;;
     projects)
       scripts/hosts.sh install
-      node scripts/soak/project-rounds.ts --minutes "${count:-20}"
+      node test/soak/project-rounds.ts --minutes "${count:-20}"
       ;;
     differential)
       scripts/hosts.sh install
-      node scripts/soak/differential.ts --seeds "${count:-1-10}"
+      node test/soak/differential.ts --seeds "${count:-1-10}"
       ;;
     sequences)
       scripts/hosts.sh install
       debian_need yes docker-registry:docker-registry openssl:openssl curl:curl
-      node scripts/soak/sequences.ts --seeds "${count:-1-30}" "${@:3}"
+      node test/soak/sequences.ts --seeds "${count:-1-30}" "${@:3}"
       ;;
-    histories) node scripts/soak/histories.ts --seeds "${count:-1-200}" "${@:3}" ;;
+    histories) node test/soak/histories.ts --seeds "${count:-1-200}" "${@:3}" ;;
     docker-histories)
       scripts/hosts.sh install
-      node scripts/soak/histories.ts --on docker --steps 5 --seeds "${count:-1-10}" "${@:3}"
+      node test/soak/histories.ts --on docker --steps 5 --seeds "${count:-1-10}" "${@:3}"
       ;;
-    backup-months) node scripts/soak/backup-months.ts "${count:-1-200}" ;;
-    balance) node scripts/soak/balance.ts "${count:-1-200}" ;;
-    host-sequences) node scripts/soak/host-sequences.ts "${count:-1-200}" ;;
-    job-sequences) node scripts/soak/job-sequences.ts "${count:-1-200}" ;;
-    history-bugs) node scripts/soak/history-bugs.ts "${@:2}" ;;
+    backup-months) node test/soak/backup-months.ts "${count:-1-200}" ;;
+    balance) node test/soak/balance.ts "${count:-1-200}" ;;
+    host-sequences) node test/soak/host-sequences.ts "${count:-1-200}" ;;
+    job-sequences) node test/soak/job-sequences.ts "${count:-1-200}" ;;
+    history-bugs) node test/soak/history-bugs.ts "${@:2}" ;;
     mirrors)
       [[ $* != *--on* ]] || debian_need yes mkfs.xfs:xfsprogs mkfs.ext4:e2fsprogs mkfs.btrfs:btrfs-progs
-      node scripts/soak/mirrors.ts --seeds "${count:-1-200}" "${@:3}"
+      node test/soak/mirrors.ts --seeds "${count:-1-200}" "${@:3}"
       ;;
     mirror-bugs)
       debian_need yes mkfs.xfs:xfsprogs mkfs.ext4:e2fsprogs mkfs.btrfs:btrfs-progs
-      node scripts/soak/mirror-bugs.ts "${@:2}"
+      node test/soak/mirror-bugs.ts "${@:2}"
       ;;
     deploy-speed)
       scripts/hosts.sh install
-      node scripts/bench/deploy.ts --rounds "${count:-5}" "${@:3}"
+      node test/bench/deploy.ts --rounds "${count:-5}" "${@:3}"
       ;;
     updates)
       scripts/hosts.sh install
@@ -221,16 +221,16 @@ soak() {
       ;;
     move-speed)
       scripts/hosts.sh install
-      node scripts/bench/move.ts --megabytes "${count:-1000}"
+      node test/bench/move.ts --megabytes "${count:-1000}"
       ;;
     backup-speed)
       scripts/hosts.sh install
-      node scripts/bench/backup.ts --megabytes "${count:-1000}"
+      node test/bench/backup.ts --megabytes "${count:-1000}"
       ;;
     failover-speed)
       scripts/hosts.sh install
       [[ $count == --* ]] || set -- "$name" --rounds "${count:-3}"
-      node scripts/bench/takeover.ts "${@:2}"
+      node test/bench/takeover.ts "${@:2}"
       ;;
     quickstart | five-commands)
       scripts/hosts.sh install
@@ -238,8 +238,8 @@ soak() {
       ;;
     registrator)
       scripts/hosts.sh install
-      for part in dns cluster stop cycles; do node scripts/bench/registrator.ts "$part"; done
-      node scripts/bench/registrator-many.ts
+      for part in dns cluster stop cycles; do node test/bench/registrator.ts "$part"; done
+      node test/bench/registrator-many.ts
       ;;
     properties)
       for ((run = 1; run <= ${count:-20}; run++)); do

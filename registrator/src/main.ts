@@ -52,7 +52,7 @@ type CommandLine = ReturnType<typeof parseOptions>
 async function main(): Promise<void> {
   if (process.argv[2] === 'network') return network(process.argv.slice(3))
   if (process.argv[2] === 'files')
-    return (await import('docker-rollcall/helper')).runFilesCommand(process.argv.slice(3))
+    return (await import('rollcall-recovery/helper/files-command')).runFilesCommand(process.argv.slice(3))
   const parsed = parseOptions(withRunningOptions(process.argv.slice(2), mainProcessArguments()), process.env)
   // Deprecation warnings of dependencies do not help operators: docker-modem calls url.parse for each engine at tcp://.
   process.noDeprecation = true

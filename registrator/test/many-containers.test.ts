@@ -1,4 +1,4 @@
-/** Many containers over Docker's real wire; `scripts/bench/registrator-many.ts` measures the same with whole processes. */
+/** Many containers over Docker's real wire; `test/bench/registrator-many.ts` measures the same with whole processes. */
 import assert from 'node:assert/strict'
 import { Client } from 'registry/client'
 import { AgentDouble } from '../../test/double/agent.ts'

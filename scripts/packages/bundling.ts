@@ -9,7 +9,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { type BuildOptions, type BuildResult, build, type Metafile, type Plugin, transform } from 'esbuild'
-import { perlSources } from '../../compose/deploy/src/helper/perl/sources.ts'
+import { perlSources } from '../../compose/core/src/perl/sources.ts'
 import { buildAssets } from '../../registry/src/daemon/web-page/build-assets.ts'
 import { hostTexts } from '../installer/lib/scripts.ts'
 
@@ -80,7 +80,7 @@ const webPage: Plugin = {
 const scriptFiles: Plugin = {
   name: 'script files',
   setup({ onLoad }) {
-    onLoad({ filter: /helper\/perl\/sources\.ts$/ }, () => ({
+    onLoad({ filter: /src\/perl\/sources\.ts$/ }, () => ({
       contents: `export const perlSources = ${JSON.stringify(perlSources)}`,
     }))
     onLoad({ filter: /installer\/lib\/scripts\.ts$/ }, () => ({

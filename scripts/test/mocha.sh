@@ -18,7 +18,7 @@ run_mocha() {
   own=$(mktemp) && touch "$own.failed" || return 1
   # The plugin's tests start many programs, and each fork copies the page tables of all buffers. Huge pages keep these tables small,
   # but slow other tests down.
-  [[ $1 != compose/deploy/test/* ]] || tunables=glibc.malloc.hugetlb=1
+  [[ $1 != compose/test/* ]] || tunables=glibc.malloc.hugetlb=1
   GLIBC_TUNABLES=$tunables ROLLCALL_TEST_EFFORT=$effort ROLLCALL_TEST_SECONDS=$test_seconds ROLLCALL_COUNTS=$own ROLLCALL_FAILED_FILES=$own.failed \
     timeout --foreground -k 10 "$limit" node_modules/.bin/mocha --no-config --require ./test/setup.ts --require ./test/file-hooks.ts \
     --timeout $((test_seconds * 1000)) --reporter scripts/test/counting-reporter.cjs "$@" || code=$?

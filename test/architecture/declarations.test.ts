@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { allFiles, root } from './source.ts'
+import { allFiles, composeFolders, root } from './source.ts'
 
 /**
  * Matches `const [a, b] = [x, y]` as the formatter writes it, on one line or on several lines.
@@ -12,7 +12,7 @@ const packedDeclaration =
 
 describe('the plugin and the installer', () => {
   it('do not pack declarations into an array', () => {
-    const packed = ['compose/deploy/src', 'scripts/installer', 'scripts/host']
+    const packed = [...composeFolders, 'scripts/installer', 'scripts/host']
       .flatMap((folder) => allFiles(folder))
       .filter((path) => path.endsWith('.ts') && !path.endsWith('.test.ts'))
       .flatMap((path) => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { existsSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { settingKeys } from '../../compose/deploy/src/model/failover/project-settings.ts'
+import { settingKeys } from '../../compose/core/src/model/failover/project-settings.ts'
 import { serviceLabels } from '../../compose/deploy/src/model/settings/known-labels.ts'
 import { configure } from '../../registry/src/config/configure.ts'
 import { dnsTable } from '../../registry/test/conformance/dns-table.ts'

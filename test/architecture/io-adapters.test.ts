@@ -15,8 +15,8 @@ const adapters = [
   /^registrator\/src\/network\/(container-exec|docker-network|firewall\/lease-holder|host-tools|interface-monitor|network-command|network-process|packet-probe|paths\/(neighbours|path-monitor)|placeholder-container|names\/(name-listener|peer-query)|containers\/docker-containers)\.ts$/,
   /^registrator\/src\/starter\//,
   /^registrator\/src\/entry\/(?!active-host|floating\/keepalived-config)/,
-  // The plugin is a command line program. Its model is pure.
-  /^compose\/deploy\/src\/(?!model\/)/,
+  // In the plugin and the recovery process, the models are pure.
+  /^compose\/\w+\/src\/(?!model\/)/,
   /^distributed_app\/src\/(master|worker)\.ts$/,
   /\/main\.ts$/,
 ]

@@ -6,8 +6,9 @@ const mayParse = [
   // The readers.
   /^registry\/src\/(formats\/(json-text|filter-expression)|http\/json\/decode-json)\.ts$/,
   // Output of Docker, the kernel and Rollcall's own programs.
+  /^compose\/(recovery\/src\/|core\/src\/(protocol\/|files\/|engine\/engine\.ts))/,
   /^registrator\/src\/(docker|network|starter)\//,
-  /^compose\/deploy\/src\/(cli\/(access\/members|installation\/ssh\/(image-copies|ssh-machine))|engine\/engine|helper\/.*|recovery\/.*|resources\/images\/transfers|proxy\/(docker-cli|.*-routes))\.ts$/,
+  /^compose\/deploy\/src\/(cli\/(access\/members|installation\/ssh\/(image-copies|ssh-machine))|helper\/.*|resources\/images\/transfers|proxy\/(docker-cli|.*-routes))\.ts$/,
   /^registry\/src\/(agent\/security|certificates|cli\/doctor|client|io|web\/browser)\//,
   /^registry\/src\/(agent\/acl\/primary-reader|api\/secrets|cli\/commands\/shared\/admission-request|http\/(wan-addresses|endpoints\/usage))\.ts$/,
   // Text that a reader checked before it was stored, and archives.
@@ -15,7 +16,7 @@ const mayParse = [
   // These files handle the parser's error themselves, and do not walk the value.
   /^registry\/src\/(acl\/(jwt-claims|policy-json)|agent\/acl\/issuer-keys|api\/deployments|cli\/commands\/shared\/key-text)\.ts$/,
   /^registry\/src\/(daemon\/remote-execution|notifications\/notification-state|web\/pages\/keys\/draft-warnings)\.ts$/,
-  /^compose\/deploy\/src\/(cli\/access\/settings|engine\/filters|resources\/images\/credentials|proxy\/call)\.ts$/,
+  /^compose\/\w+\/src\/(cli\/access\/settings|engine\/filters|resources\/images\/credentials|proxy\/call)\.ts$/,
 ]
 
 describe('JSON from users', () => {

@@ -29,21 +29,6 @@ const registratorImports: Record<string, string[]> = {
   entry: [],
 }
 
-/** The folders of `compose/deploy/src`, from the lowest layer to the highest. */
-const pluginLayers = [
-  'model',
-  'migrations',
-  'engine',
-  'store',
-  'helper',
-  'recovery',
-  'resources',
-  'operations',
-  'proxy',
-  'cli',
-  'main.ts',
-]
-
 const files = sourceFiles()
 const registry = files.filter(({ path }) => path.startsWith('registry/src/'))
 const imports = files.flatMap((file) =>
@@ -151,69 +136,6 @@ describe('layers of the registrator', () => {
         ? moduleOf(to) === '' && !/\/(address-claims|flags|log|subnet)\.ts$/.test(to)
         : moduleOf(to) === 'network' && from !== 'registrator/src/main.ts',
     )
-  })
-})
-
-describe('layers of the Docker plugin', () => {
-  const prefix = 'compose/deploy/src/'
-  const pluginLayerOf = (path: string) => pluginLayers.indexOf(path.slice(prefix.length).split('/')[0] as string)
-
-  it('let a file import only from its own layer or a lower layer', () => {
-    assertNoImport(prefix, (from, to) => pluginLayerOf(to) < 0 || pluginLayerOf(to) > pluginLayerOf(from))
-  })
-
-  it('have no import cycle of more than three files, counting types', () => {
-    const edges = Map.groupBy(
-      imports.filter(({ from }) => from.startsWith(prefix)),
-      ({ from }) => from,
-    )
-    const reachable = new Map([...edges.keys()].map((path) => [path, new Set([path])]))
-    for (const found of reachable.values())
-      for (const path of found) for (const { to } of edges.get(path) ?? []) found.add(to)
-    const cycles = [...reachable].map(([path, found]) => [...found].filter((each) => reachable.get(each)?.has(path)))
-    assert.ok(cycles.length > 100)
-    assert.deepEqual(
-      cycles.find(({ length }) => length > 3),
-      undefined,
-    )
-  })
-
-  it('give the whole deployment to at most 15 files', () => {
-    const users = files.filter(({ path, text }) => path.startsWith(prefix) && /\bDeployment\b/.test(text))
-    assert.ok(users.length <= 15, `Use LockedProject or another part instead: ${users.map(({ path }) => path)}`)
-  })
-
-  it('keep the recovery process out of the plugin', () => {
-    const importing = files.filter(
-      ({ path, text }) =>
-        path.startsWith(prefix) &&
-        /^import (?!type )[^']*'(\.\.\/)+recovery\//m.test(text) &&
-        !path.endsWith('.test.ts'),
-    )
-    assert.deepEqual(
-      importing.map(({ path }) => path),
-      [],
-    )
-  })
-
-  it('keep blocking file calls and the work with data out of the process that sends the heartbeats', () => {
-    const harmless = /^(programs|local-agent|repeat|failover\/.*)\.ts$/
-    const checked = files.filter(({ path }) => /\/recovery\/(failover\/[\w-]+|recovery-process)\.ts$/.test(path))
-    const faults = checked.flatMap(({ path, text }) =>
-      [...text.matchAll(/^import (?!type )[^']*'([^']+)'/gm)].flatMap(([, specifier = '']) => {
-        const [, sibling] = join(dirname(path), specifier).split('/recovery/')
-        const isForbidden = specifier.startsWith('.')
-          ? specifier.includes('/helper/') || (sibling !== undefined && !harmless.test(sibling))
-          : specifier === 'node:fs'
-        return isForbidden ? `${path} imports ${specifier}` : []
-      }),
-    )
-    assert.deepEqual([checked.length > 5, faults], [true, []])
-  })
-
-  it('keep the code that runs on hosts apart from the registry and from other engines', () => {
-    for (const folder of ['files', 'moves'])
-      assertNoImport(`${prefix}helper/${folder}/`, (_from, to) => !/\/src\/(model|helper)\//.test(to))
   })
 })
 

@@ -6,7 +6,7 @@ describe('commands and the registrator', () => {
     const printing = sourceFiles()
       .filter(
         ({ path, text }) =>
-          /^(registry\/src\/cli|registrator\/src|compose\/deploy\/src)\//.test(path) && /\bconsole\.\w+\(/.test(text),
+          /^(registry\/src\/cli|registrator\/src|compose\/\w+\/src)\//.test(path) && /\bconsole\.\w+\(/.test(text),
       )
       .map(({ path }) => path)
     assert.deepEqual(printing.sort(), ['registrator/src/print.ts', 'registry/src/cli/main.ts'])

@@ -1,6 +1,6 @@
 /** Lists the source files and their imports for the architecture tests. */
 import { readdirSync, readFileSync } from 'node:fs'
-import { dirname, join, relative } from 'node:path'
+import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
 export const root = join(dirname(fileURLToPath(import.meta.url)), '../..')
@@ -22,12 +22,15 @@ export interface SourceFile {
   imports: string[]
 }
 
+/** The sources of the plugin and of the recovery process. */
+export const composeFolders = ['compose/core/src', 'compose/deploy/src', 'compose/recovery/src']
+
 /** Product source: no tests, no data. */
 export function sourceFiles(): SourceFile[] {
   return [
     'registry/src',
     'registrator/src',
-    'compose/deploy/src',
+    ...composeFolders,
     'distributed_app/src',
     'distributed_client/src',
   ].flatMap((folder) =>
@@ -48,9 +51,10 @@ function importsOf(text: string): string[] {
   return [...found].map((match) => (match[1] ?? match[2] ?? match[3]) as string)
 }
 
-/** Where a relative import of a file leads, from the repository's root. */
-export function target(file: SourceFile, specifier: string): string {
-  return relative(root, join(root, dirname(file.path), specifier))
+/** Where an import leads, from the repository's root. Returns the specifier for a package outside `compose/`. */
+export function target(file: Pick<SourceFile, 'path'>, specifier: string): string {
+  if (specifier.startsWith('.')) return join(dirname(file.path), specifier)
+  return specifier.replace(/^rollcall-(core|recovery)\/(.*)/, 'compose/$1/src/$2.ts')
 }
 
 /** The code alone: comments and texts blanked. */

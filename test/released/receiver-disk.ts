@@ -3,7 +3,7 @@
  * hours. A lack of room causes the same verification, deletion and prune at once.
  */
 import { readFileSync, statfsSync } from 'node:fs'
-import type { TaskState } from '../../compose/deploy/src/recovery/backups/task-history.ts'
+import type { TaskState } from '../../compose/recovery/src/tasks/task-history.ts'
 import { type HostName, type Hosts, until } from '../docker/hosts.ts'
 
 const repositories = '/var/lib/rollcall-backups'

@@ -4,7 +4,7 @@ import type {
   ContainerSummary,
   InspectedVolume,
   NetworkDetails,
-} from '../../compose/deploy/src/model/docker-shapes.ts'
+} from '../../compose/core/src/model/docker-shapes.ts'
 import type { ImageDetails } from '../../compose/deploy/src/resources/images/versions.ts'
 import type { KnownBackup } from '../docker/deploy/recoverable-project.ts'
 import type { RecordedFile } from './recorded-files.ts'

@@ -1,4 +1,4 @@
-/** A cluster of the previous release gets today's, host by host, while clients use it. `scripts/bench/upgrades.ts` measures the same. */
+/** A cluster of the previous release gets today's, host by host, while clients use it. `test/bench/upgrades.ts` measures the same. */
 import assert from 'node:assert/strict'
 import type { Host } from '../../registry/test/processes/cluster.ts'
 import { presentAgent } from '../../registry/test/processes/program.ts'

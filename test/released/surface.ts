@@ -16,7 +16,7 @@ import { type AgentOption, optionTable, retiredFlags } from '../../registry/src/
 import { unsupportedFlags, unsupportedOptions } from '../../registry/src/config/unsupported-options.ts'
 import type { Flag } from '../../registry/src/formats/flags.ts'
 import { SingleNode } from '../../registry/test/api/single-node.ts'
-import { root } from '../architecture/source.ts'
+import { composeFolders, root } from '../architecture/source.ts'
 import * as library from './library.ts'
 
 export type Surface = Record<string, unknown>
@@ -76,10 +76,9 @@ function routes(): Record<string, string[]> {
 /** `-flag` and `--flag` at the beginning of a line of help. */
 const optionsIn = (help: string) => [...help.matchAll(/^\s+(--?[a-zA-Z][\w-]*)/gm)].map(([, name]) => name as string)
 
-/** The text of the sources in a folder, without tests and without lines that are only comments. */
-function codeIn(folder: string): string {
-  // The recordings count the plugin as a part of the registrator.
-  return (folder === 'registrator/src' ? [folder, 'compose/deploy/src'] : [folder])
+/** The text of the sources in some folders, without tests and without lines that are only comments. */
+function codeIn(...folders: string[]): string {
+  return folders
     .flatMap((each) =>
       readdirSync(join(root, each), { recursive: true, encoding: 'utf8' }).map((name) => join(each, name)),
     )
@@ -96,7 +95,7 @@ const all = (pattern: RegExp, text: string): string[] => [
 
 /** The commands of `docker rollcall` with their options, and the plugin's own variables and labels. */
 function plugin(): Record<string, unknown> {
-  const code = codeIn('compose/deploy/src')
+  const code = codeIn(...composeFolders)
   const names = Object.keys(pluginCommands)
   return {
     commands: Object.fromEntries(names.map((name) => [name, all(/\[(--[a-z-]+)/g, usageOf(name))])),
@@ -168,7 +167,7 @@ function names(): Record<string, string[]> {
   return {
     'query parameters': all(/\bquery\.(?:get|has|getAll)\('([\w-]+)'/g, codeIn('registry/src/http')).sort(),
     'problem ids': all(/\b(?:id: [`']|about\(')([a-z]+(?:-[a-z]+)*)/g, codeIn('registry/src/diagnosis')).sort(),
-    labels: all(/['"](rollcall\.[a-z.]+)['"=]/g, codeIn('registrator/src')).sort(),
+    labels: all(/['"](rollcall\.[a-z.]+)['"=]/g, codeIn('registrator/src', ...composeFolders)).sort(),
   }
 }
 

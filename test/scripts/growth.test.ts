@@ -1,12 +1,12 @@
-/** scripts/bench/growth.ts with small counts and without Consul: it has a row for everything that it measures. */
+/** test/bench/growth.ts with small counts and without Consul: it has a row for everything that it measures. */
 import assert from 'node:assert/strict'
 import { execFile } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 
-const script = fileURLToPath(new URL('../../scripts/bench/growth.ts', import.meta.url))
+const script = fileURLToPath(new URL('../bench/growth.ts', import.meta.url))
 
-describe('scripts/bench/growth.ts', () => {
+describe('test/bench/growth.ts', () => {
   it('measures services, keys, watchers and members at each size', async () => {
     const { stdout } = await promisify(execFile)(process.execPath, [script, '--quick', '--peers', 'no'])
     const [head, , ...rows] = stdout.trim().split('\n')

@@ -6,8 +6,8 @@ import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parse } from 'yaml'
-import type { Host } from '../../compose/deploy/src/engine/hosts.ts'
-import { createHelper } from '../../compose/deploy/src/helper/helper-container.ts'
+import type { Host } from '../../compose/core/src/engine/hosts.ts'
+import { createHelper } from '../../compose/core/src/protocol/helper-container.ts'
 import { allFiles, root } from '../architecture/source.ts'
 
 interface Service {

@@ -5,10 +5,10 @@ import { connect } from 'node:net'
 import { inspect } from 'node:util'
 import { print, printError } from 'registrator/print'
 import { rollcallVersion } from 'registry/versions'
+import { PluginError } from 'rollcall-core/model/errors'
 import { parseCommandLine } from './cli/command-line.ts'
 import { summary } from './cli/command-table.ts'
 import { usageOf } from './cli/help.ts'
-import { PluginError } from './model/errors.ts'
 
 async function run(args: string[]): Promise<number> {
   const show = (text: string) => {

@@ -1,4 +1,4 @@
-/** A hundred members for minutes; `scripts/bench/swarm.ts` runs thousands for an hour. */
+/** A hundred members for minutes; `test/bench/swarm.ts` runs thousands for an hour. */
 import assert from 'node:assert/strict'
 import { byEffort } from '../../../test/effort.ts'
 import { crashBound, crashes, peace } from '../../test/gossip/swarm-runs.ts'

@@ -1,6 +1,6 @@
 /**
  * Measurements on a large pool, and the theoretical bounds: how soon nearly all members know of a crash, whether live
- * members are declared failed, and how much a member sends. CI runs them with a hundred members, `scripts/bench/swarm.ts`
+ * members are declared failed, and how much a member sends. CI runs them with a hundred members, `test/bench/swarm.ts`
  * with thousands.
  */
 import { suspicionTimeout, transmitLimit } from '../../src/gossip/config.ts'

@@ -1,4 +1,4 @@
-/** `node scripts/soak/seeded.ts` runs the whole table. Here each bug must be found once, with seeds near one that finds it quickly. */
+/** `node test/soak/seeded.ts` runs the whole table. Here each bug must be found once, with seeds near one that finds it quickly. */
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { bugs, type Hunter } from './bugs.ts'

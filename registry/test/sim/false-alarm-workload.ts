@@ -1,6 +1,6 @@
 /**
  * The services and sessions that a false alarm would harm. The simulator (`false-alarm-run.ts`) and real processes
- * (`scripts/soak/busy-cores.ts`) use the same workload.
+ * (`test/soak/busy-cores.ts`) use the same workload.
  */
 import type { Millis } from '../../src/model.ts'
 

@@ -1,4 +1,4 @@
-/** `compose exec` against a loop of freezes. `compose/deploy/test/exec.test.ts` has the single cases. */
+/** `compose exec` against a loop of freezes. `compose/test/exec.test.ts` has the single cases. */
 import assert from 'node:assert/strict'
 import { assertMentions } from '../../mentions.ts'
 import type { DeployCluster } from '../deploy/cluster.ts'

@@ -1,4 +1,4 @@
-/** Runs the histories of `compose/deploy/test/histories` on three Docker hosts. Each seed has its own project. */
+/** Runs the histories of `compose/test/histories` on three Docker hosts. Each seed has its own project. */
 import fs from 'node:fs'
 import {
   type Container,
@@ -6,9 +6,9 @@ import {
   type Mount,
   type Outcome,
   sourceOf,
-} from '../../../compose/deploy/test/histories/driver.ts'
-import { imageVersions } from '../../../compose/deploy/test/histories/steps.ts'
-import { type ProjectFile, resolvedProject } from '../../../compose/deploy/test/project-file.ts'
+} from '../../../compose/test/histories/driver.ts'
+import { imageVersions } from '../../../compose/test/histories/steps.ts'
+import { type ProjectFile, resolvedProject } from '../../../compose/test/project-file.ts'
 import { DeployCluster } from '../deploy/cluster.ts'
 import { Project } from '../deploy/project.ts'
 import { type HostName, names, until } from '../hosts.ts'

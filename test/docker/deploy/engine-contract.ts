@@ -1,8 +1,8 @@
 /** Holds Docker to the same tests as the engine double. */
 import { once } from 'node:events'
 import { connect } from 'node:net'
-import { Engine } from '../../../compose/deploy/src/engine/engine.ts'
-import { engineContract } from '../../../compose/deploy/test/engine-contract.ts'
+import { Engine } from '../../../compose/core/src/engine/engine.ts'
+import { engineContract } from '../../../compose/test/engine-contract.ts'
 import type { Hosts } from '../hosts.ts'
 
 export function engineContractTests(hosts: Hosts): void {

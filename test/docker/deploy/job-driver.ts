@@ -1,8 +1,8 @@
-/** Runs the sequences of `compose/deploy/test/jobs` on Docker hosts. All services run on host2 and host3, and share a network that spans hosts. */
+/** Runs the sequences of `compose/test/jobs` on Docker hosts. All services run on host2 and host3, and share a network that spans hosts. */
 import assert from 'node:assert/strict'
 import type { JobRun, JobState } from 'registry/scheduled-jobs'
-import { type JobName, jobNames, type Versions } from '../../../compose/deploy/test/jobs/job-model.ts'
-import type { JobDriver, JobFile, PruneKind } from '../../../compose/deploy/test/jobs/job-sequence.ts'
+import { type JobName, jobNames, type Versions } from '../../../compose/test/jobs/job-model.ts'
+import type { JobDriver, JobFile, PruneKind } from '../../../compose/test/jobs/job-sequence.ts'
 import { cutPower, ownershipOf, untilOwnership } from '../failover/worker.ts'
 import { type HostName, names, until } from '../hosts.ts'
 import type { DeployCluster } from './cluster.ts'

@@ -1,6 +1,6 @@
 /** What a standby has stored about its mirror, read from outside the host. A read starts no process, so a caller may poll quickly. */
-import { type MirrorRecord, MirrorRecords } from '../../../compose/deploy/src/recovery/mirror/mirror-records.ts'
-import { RecoveryFiles } from '../../../compose/deploy/src/recovery/recovery-files.ts'
+import { type MirrorRecord, MirrorRecords } from '../../../compose/recovery/src/host/mirror-records.ts'
+import { RecoveryFiles } from '../../../compose/recovery/src/host/recovery-files.ts'
 import type { Project } from '../deploy/project.ts'
 import { type HostName, until } from '../hosts.ts'
 

@@ -1,4 +1,4 @@
-/** Backups of files and of the versions that wrote them. `compose/deploy/test/backup*.test.ts` have most of the faults. */
+/** Backups of files and of the versions that wrote them. `compose/test/backup*.test.ts` have most of the faults. */
 import { execTests } from '../backups/execs.ts'
 import { fileTests } from '../backups/files.ts'
 import { migrationTests } from '../backups/projects.ts'

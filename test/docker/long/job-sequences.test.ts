@@ -1,6 +1,6 @@
 /** Scheduled jobs with real prunes and the real Compose. SEEDS lists the seeds of the random sequences, such as `1,2,3`. */
 import assert from 'node:assert/strict'
-import { runJobSequence } from '../../../compose/deploy/test/jobs/job-sequence.ts'
+import { runJobSequence } from '../../../compose/test/jobs/job-sequence.ts'
 import { assertMentions } from '../../mentions.ts'
 import { DeployCluster } from '../deploy/cluster.ts'
 import { DockerJobDriver } from '../deploy/job-driver.ts'

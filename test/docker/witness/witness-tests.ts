@@ -1,7 +1,7 @@
 /** The life of two servers and a witness at 80 ms of round trip, in any network. The tests build on each other. */
 import assert from 'node:assert/strict'
 import { dataUnit, fewHostsReason, type Ownership, ownershipKey } from 'registry/ownership'
-import { delayCable } from '../../../scripts/bench/cable-delay.ts'
+import { delayCable } from '../../bench/cable-delay.ts'
 import { assertMentions } from '../../mentions.ts'
 import { AlertReceiver } from '../alert-receiver.ts'
 import { untilMirrored } from '../failover/mirror.ts'

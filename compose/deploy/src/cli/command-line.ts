@@ -1,5 +1,5 @@
 /** Parses the plugin's arguments. */
-import { PluginError } from '../model/errors.ts'
+import { PluginError } from 'rollcall-core/model/errors'
 import { type Command, commands } from './command-table.ts'
 
 interface CommandLine {

@@ -3,8 +3,8 @@
 import { createInterface } from 'node:readline'
 import type { Readable, Writable } from 'node:stream'
 import { printable } from 'registrator/print'
-import { lendTerminal } from '../engine/activities.ts'
-import { Refusal } from '../model/errors.ts'
+import { lendTerminal } from 'rollcall-core/engine/activities'
+import { Refusal } from 'rollcall-core/model/errors'
 
 /** @param isConfirmed whether the command line has `--yes`. @throws Refusal unless the user agrees */
 export async function confirm(

@@ -1,5 +1,5 @@
 /** Lets a command end in good order after Ctrl-C. A second Ctrl-C ends the command at once. */
-import { Refusal } from '../model/errors.ts'
+import { Refusal } from 'rollcall-core/model/errors'
 
 interface Interruption {
   signal: AbortSignal

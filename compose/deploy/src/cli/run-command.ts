@@ -1,9 +1,9 @@
 /** Runs the commands that work with a cluster. */
 
 import { printError } from 'registrator/print'
-import { during, lendTerminal } from '../engine/activities.ts'
-import { hostTimeout } from '../engine/host-timeout.ts'
-import { Hosts } from '../engine/hosts.ts'
+import { during, lendTerminal } from 'rollcall-core/engine/activities'
+import { hostTimeout } from 'rollcall-core/engine/host-timeout'
+import { Hosts } from 'rollcall-core/engine/hosts'
 import { requireSupportedHosts } from '../engine/supported-release.ts'
 import { connect, disconnect } from './access/connect.ts'
 import { accessTo } from './access/host-access.ts'

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { mock } from 'node:test'
-import { during, lendTerminal } from '../engine/activities.ts'
+import { during, lendTerminal } from 'rollcall-core/engine/activities'
 import { showStatus } from './status-line.ts'
 
 describe('the status line', () => {

@@ -1,6 +1,6 @@
 /** Tells the user of a terminal what a silent command waits for. The line has no line break, and any other output replaces it. */
 import { oneLine } from 'registry/one-line'
-import { activities, display, loans } from '../engine/activities.ts'
+import { activities, display, loans } from 'rollcall-core/engine/activities'
 import type { Terminal } from '../resources/copy-progress.ts'
 
 const quietTime = 1000

@@ -1,6 +1,6 @@
 import type { Client } from 'registry/client'
+import type { Hosts } from 'rollcall-core/engine/hosts'
 import type { Clock } from './clock.ts'
-import type { Hosts } from './hosts.ts'
 import type { VisitorNetwork } from './visitor-network.ts'
 
 /** Everything that the plugin talks to. `cli/access/open-cluster.ts` creates the value. */

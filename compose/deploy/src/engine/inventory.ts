@@ -1,8 +1,8 @@
 /** The containers and volumes of all reachable hosts, without those that belong to Rollcall itself. */
 
-import type { ContainerSummary, Labels, Volume } from '../model/docker-shapes.ts'
-import { projectLabel } from '../model/labels.ts'
-import type { Host, Hosts } from './hosts.ts'
+import type { Host, Hosts } from 'rollcall-core/engine/hosts'
+import type { ContainerSummary, Labels, Volume } from 'rollcall-core/model/docker-shapes'
+import { projectLabel } from 'rollcall-core/model/labels'
 
 export interface Located<T> {
   host: Host

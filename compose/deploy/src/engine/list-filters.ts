@@ -1,6 +1,7 @@
 /** Applies the filters of a list request to an entry that comes from a record instead of an engine. Pure. */
-import type { Labels } from '../model/docker-shapes.ts'
-import { parseFilters } from './filters.ts'
+
+import { parseFilters } from 'rollcall-core/engine/filters'
+import type { Labels } from 'rollcall-core/model/docker-shapes'
 
 interface Entry {
   id: string

@@ -2,9 +2,10 @@
  * The plugin's only check of a host's release. All other code assumes that each host has at least the previous release. The commands that show the
  * cluster, and those that upgrade or remove a host, skip the check.
  */
+
+import type { Host, Hosts } from 'rollcall-core/engine/hosts'
+import { Refusal } from 'rollcall-core/model/errors'
 import { isTooOld, previousRelease } from 'rollcall-installer/lib/upgrade-check'
-import { Refusal } from '../model/errors.ts'
-import type { Host, Hosts } from './hosts.ts'
 
 export const isSupported = ({ release }: Host): boolean => release === undefined || !isTooOld(release)
 

@@ -1,10 +1,10 @@
 /** Calls the operations of the program in one helper container, which starts with the first request. Overlapping requests take turns. */
 
-import { during } from '../engine/activities.ts'
-import { PluginError } from '../model/errors.ts'
-import { exchange, type OperationTable, type Reply, type Result, resultOf } from './calls.ts'
-import type { Channel } from './channel.ts'
-import type { Helper } from './helper-container.ts'
+import { during } from 'rollcall-core/engine/activities'
+import { PluginError } from 'rollcall-core/model/errors'
+import { exchange, type OperationTable, type Reply, type Result, resultOf } from 'rollcall-core/protocol/calls'
+import type { Channel } from 'rollcall-core/protocol/channel'
+import type { Helper } from 'rollcall-core/protocol/helper-container'
 
 /** The helper exits if it hears nothing for two minutes. */
 const heartbeatInterval = 20_000

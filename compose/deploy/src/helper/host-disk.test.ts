@@ -3,11 +3,11 @@ import { execSync } from 'node:child_process'
 import fs from 'node:fs'
 import { tmpdir } from 'node:os'
 import { PassThrough, Transform } from 'node:stream'
-import type { MovedItem } from '../model/moves/move-record.ts'
+import type { MovedItem } from 'rollcall-core/model/moves/move-record'
+import { Channel } from 'rollcall-core/protocol/channel'
+import { serveOperations } from 'rollcall-recovery/helper/serve-operations'
 import { planData } from '../operations/moves/data-plan.ts'
-import { Channel } from './channel.ts'
 import { HostDisk } from './host-disk.ts'
-import { serveOperations } from './serve-operations.ts'
 
 /** A directory that stands for a host's root. The host's side of the protocol runs in this process. */
 class Machine {

@@ -3,12 +3,12 @@
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
 import { setTimeout as pause } from 'node:timers/promises'
-import type { Host } from '../engine/hosts.ts'
-import { PluginError } from '../model/errors.ts'
+import type { Host } from 'rollcall-core/engine/hosts'
+import { PluginError } from 'rollcall-core/model/errors'
+import { operationsFlag } from 'rollcall-core/protocol/file-sync'
+import { createHelper, type Helper, missingImage, startHelper } from 'rollcall-core/protocol/helper-container'
+import type { Operations, TransferItem } from 'rollcall-recovery/helper/serve-operations'
 import { HelperClient } from './helper-client.ts'
-import { createHelper, type Helper, missingImage, startHelper } from './helper-container.ts'
-import { operationsFlag } from './protocol.ts'
-import type { Operations, TransferItem } from './serve-operations.ts'
 
 /** How long a host gets to report the failure for which it has closed the connection to the other host. */
 const explanationTimeout = 10_000

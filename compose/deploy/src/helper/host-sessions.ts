@@ -1,5 +1,5 @@
 /** One client for each host, for helpers with the same program and privileges. */
-import type { Host } from '../engine/hosts.ts'
+import type { Host } from 'rollcall-core/engine/hosts'
 
 export class HostSessions<Client extends { close(): Promise<void> }, Args extends unknown[] = []> {
   readonly #open: (host: Host, ...args: Args) => Client

@@ -2,9 +2,9 @@
  * Docker copies the image's files into an empty volume only while it creates a container. It then also gives the volume the owner and the
  * mode of the image's directory, so the caller must set those afterwards.
  */
-import type { Host } from '../engine/hosts.ts'
-import type { ContainerDetails, MountRequest } from '../model/docker-shapes.ts'
-import { createHelper } from './helper-container.ts'
+import type { Host } from 'rollcall-core/engine/hosts'
+import type { ContainerDetails, MountRequest } from 'rollcall-core/model/docker-shapes'
+import { createHelper } from 'rollcall-core/protocol/helper-container'
 
 /** Creates a temporary container, so that Docker copies the image's files into these volumes. Skips the volumes that `container` does not mount. */
 export async function fillFromImage(

@@ -1,11 +1,11 @@
 /** Runs a Perl program in a helper container on a container's host. Node cannot use netlink, and every Debian image has Perl. */
 
 import { splitPhase } from 'registry/replacements'
-import type { ContainerOnHost } from '../engine/hosts.ts'
-import { inspect } from '../engine/hosts.ts'
-import type { Channel } from './channel.ts'
-import { createHelper, type HelperContainer, missingImage, runHelper } from './helper-container.ts'
-import { perlSources } from './perl/sources.ts'
+import type { ContainerOnHost } from 'rollcall-core/engine/hosts'
+import { inspect } from 'rollcall-core/engine/hosts'
+import { perlSources } from 'rollcall-core/perl/sources'
+import type { Channel } from 'rollcall-core/protocol/channel'
+import { createHelper, type HelperContainer, missingImage, runHelper } from 'rollcall-core/protocol/helper-container'
 
 /** The files in `perl/` of which each program consists. */
 const programs = {

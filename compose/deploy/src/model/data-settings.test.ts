@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
+import type { ComposeProject, ComposeService } from 'rollcall-core/model/placement/compose-project'
 import { assertMentions } from '../../../../test/mentions.ts'
 import { matchSnapshot } from '../../../../test/snapshot.ts'
 import { dataSettingsOf } from './data-settings.ts'
-import type { ComposeProject, ComposeService } from './placement/compose-project.ts'
 
 const directory = '/home/user/shop'
 const volumes = {

@@ -4,12 +4,12 @@
  */
 import { posix } from 'node:path'
 import { nearestWord } from 'registry/nearest-word'
-import { type DataMode, type DataModes, dataModeNames } from './data-modes.ts'
-import { type DeclaredMount, dataKeyText, declaredMountsOf, isWritten } from './declared-mounts.ts'
-import { settingsKey } from './failover/project-settings.ts'
-import { listOf, union } from './lists.ts'
-import type { ComposeProject } from './placement/compose-project.ts'
-import { contains, mountsOf } from './placement/project-data.ts'
+import { type DataMode, type DataModes, dataModeNames } from 'rollcall-core/model/data-modes'
+import { type DeclaredMount, dataKeyText, declaredMountsOf, isWritten } from 'rollcall-core/model/declared-mounts'
+import { settingsKey } from 'rollcall-core/model/failover/project-settings'
+import { listOf, union } from 'rollcall-core/model/lists'
+import type { ComposeProject } from 'rollcall-core/model/placement/compose-project'
+import { contains, mountsOf } from 'rollcall-core/model/placement/project-data'
 
 export const dataSettingsKey = `${settingsKey}.data`
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import type { ContainerDetails, ContainerRequest } from './docker-shapes.ts'
+import type { ContainerDetails, ContainerRequest } from 'rollcall-core/model/docker-shapes'
 import { hostnameToKeep, keepHostname } from './hostnames.ts'
 
 const requestWith = (settings: Partial<ContainerRequest>): ContainerRequest => ({

@@ -2,9 +2,9 @@
  * Docker names a container after its ID unless the request has a host name. Programs such as RabbitMQ find their data by that name, so a
  * container that continues with the data of another container keeps the name. A label tells a kept name from the user's `hostname`. Pure.
  */
-import type { ContainerDetails, ContainerRequest, Labels } from './docker-shapes.ts'
-import { composeIdentity, hostnameLabel } from './labels.ts'
-import { isJob } from './revision.ts'
+import type { ContainerDetails, ContainerRequest, Labels } from 'rollcall-core/model/docker-shapes'
+import { composeIdentity, hostnameLabel } from 'rollcall-core/model/labels'
+import { isJob } from 'rollcall-core/model/revision'
 
 /** Whether the name comes from the host or from another container. Docker may then reject a request with a name. */
 export const sharesHostname = ({ UTSMode, NetworkMode }: ContainerRequest['HostConfig']): boolean =>

@@ -1,9 +1,9 @@
 /** What the records know about one host, without asking the host. Pure. */
 
 import { posix } from 'node:path'
-import { pathOnHost } from './host-paths.ts'
-import { highestEpochOf, type ProjectRecord, type VolumeRecord } from './project-record.ts'
-import { sharedIn } from './shared-data.ts'
+import { pathOnHost } from 'rollcall-core/model/host-paths'
+import { highestEpochOf, type ProjectRecord, type VolumeRecord } from 'rollcall-core/model/project-record'
+import { sharedIn } from 'rollcall-core/model/shared-data'
 
 interface RecordedData {
   /** Such as "volume shop_data", or an absolute path on the host. */

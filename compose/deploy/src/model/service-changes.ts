@@ -1,9 +1,9 @@
 /** What differs between two versions of a service. Has names, and never the values of variables, settings or files. Pure. */
 
 import { isDeepStrictEqual } from 'node:util'
-import { union } from './lists.ts'
-import type { ComposeProject } from './placement/compose-project.ts'
-import type { ContainerSpecification, KeptFile, ServiceDefinition, ServiceRevision } from './revision.ts'
+import { union } from 'rollcall-core/model/lists'
+import type { ComposeProject } from 'rollcall-core/model/placement/compose-project'
+import type { ContainerSpecification, KeptFile, ServiceDefinition, ServiceRevision } from 'rollcall-core/model/revision'
 
 type NameChanges = Record<'added' | 'changed' | 'removed', string[]>
 

@@ -1,6 +1,6 @@
 /** The inputs of `pendingWork`. */
-import type { HostContainer } from './observed-record.ts'
-import type { ComposeProject } from './placement/compose-project.ts'
+import type { HostContainer } from 'rollcall-core/model/observed-record'
+import type { ComposeProject } from 'rollcall-core/model/placement/compose-project'
 
 /** What the user asks for. */
 export interface UpRequest {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
+import type { ComposeService } from 'rollcall-core/model/placement/compose-project'
 import { assertMentions, mentioning } from '../../../../test/mentions.ts'
-import type { ComposeService } from './placement/compose-project.ts'
 import { mayRollBack, updatePolicies } from './update-policy.ts'
 
 const policiesOf = (services: Record<string, ComposeService>, isRolling = true, anonymousVolumes: string[] = []) =>

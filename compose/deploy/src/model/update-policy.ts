@@ -2,14 +2,14 @@
 
 import { parseDuration } from 'registry/duration'
 import type { Millis } from 'registry/model'
-import { Refusal } from './errors.ts'
-import { isExclusive } from './failover/failover-policy.ts'
-import { settingsKey } from './failover/project-settings.ts'
+import { Refusal } from 'rollcall-core/model/errors'
+import { isExclusive } from 'rollcall-core/model/failover/failover-policy'
+import { settingsKey } from 'rollcall-core/model/failover/project-settings'
+import type { ComposeProject, ComposeService } from 'rollcall-core/model/placement/compose-project'
+import { dataMountsOf, type Mount, sharesData } from 'rollcall-core/model/placement/project-data'
+import { referencesOf } from 'rollcall-core/model/placement/requirements'
+import { describeData } from 'rollcall-core/model/placement/wording'
 import { isJobIn } from './failover/unit-members.ts'
-import type { ComposeProject, ComposeService } from './placement/compose-project.ts'
-import { dataMountsOf, type Mount, sharesData } from './placement/project-data.ts'
-import { referencesOf } from './placement/requirements.ts'
-import { describeData } from './placement/wording.ts'
 
 export interface UpdatePolicy {
   /** With `recreate`, Compose stops all containers of the service before it starts any container of the project. */

@@ -1,8 +1,8 @@
 /** Limits the logs of deployed containers. Compose's hash does not cover the added options, so no container is recreated for them. */
 import { randomBytes } from 'node:crypto'
-import type { Host } from '../engine/hosts.ts'
-import { createHelper } from '../helper/helper-container.ts'
-import type { ContainerRequest } from '../model/docker-shapes.ts'
+import type { Host } from 'rollcall-core/engine/hosts'
+import type { ContainerRequest } from 'rollcall-core/model/docker-shapes'
+import { createHelper } from 'rollcall-core/protocol/helper-container'
 import type { LockedProject } from './projects/locked-project.ts'
 
 const unlimitedDriver = 'json-file'

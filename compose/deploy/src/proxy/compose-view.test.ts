@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import type { ContainerSummary } from '../model/docker-shapes.ts'
+import type { ContainerSummary } from 'rollcall-core/model/docker-shapes'
 import { ComposeView } from './compose-view.ts'
 
 function keeps({ assets = 'old', volume = 'old', network = 'old' }): boolean {

@@ -6,11 +6,11 @@
 
 import { posix } from 'node:path'
 import { splitPhase } from 'registry/replacements'
-import type { ContainerOnHost, Host } from '../engine/hosts.ts'
-import type { ContainerRequest, ContainerSummary } from '../model/docker-shapes.ts'
-import type { ComposeProject } from '../model/placement/compose-project.ts'
-import { referencesOf } from '../model/placement/requirements.ts'
-import { requestedMounts } from '../model/requested-project.ts'
+import type { ContainerOnHost, Host } from 'rollcall-core/engine/hosts'
+import type { ContainerRequest, ContainerSummary } from 'rollcall-core/model/docker-shapes'
+import type { ComposeProject } from 'rollcall-core/model/placement/compose-project'
+import { referencesOf } from 'rollcall-core/model/placement/requirements'
+import { requestedMounts } from 'rollcall-core/model/requested-project'
 
 /** Compose's labels that differ between two equal containers. Any other label of Compose may be its reason for a recreation. */
 const incidentalLabel = /^com\.docker\.compose\.(project\..*|replace|version|depends_on|image\.builder)$/

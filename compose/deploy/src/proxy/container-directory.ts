@@ -1,14 +1,14 @@
 /** Knows which host has which container. For an unreachable host, the records of the projects stand in, with an unknown state. */
 
 import { isIPv4 } from 'node:net'
-import { parseFilters, withFilters } from '../engine/filters.ts'
-import type { Host } from '../engine/hosts.ts'
+import { parseFilters, withFilters } from 'rollcall-core/engine/filters'
+import type { Host } from 'rollcall-core/engine/hosts'
+import type { ContainerDetails, ContainerSummary, Labels } from 'rollcall-core/model/docker-shapes'
+import { messageOf, PluginError, Refusal } from 'rollcall-core/model/errors'
+import { projectLabel } from 'rollcall-core/model/labels'
+import type { RecordedContainer } from 'rollcall-core/model/project-record'
 import type { Located } from '../engine/inventory.ts'
 import { matchesFilters } from '../engine/list-filters.ts'
-import type { ContainerDetails, ContainerSummary, Labels } from '../model/docker-shapes.ts'
-import { messageOf, PluginError, Refusal } from '../model/errors.ts'
-import { projectLabel } from '../model/labels.ts'
-import type { RecordedContainer } from '../model/project-record.ts'
 import type { Resources } from '../resources/resources.ts'
 
 export interface Owner {

@@ -1,9 +1,9 @@
 /** The routes of containers. */
 import { text } from 'node:stream/consumers'
 import { splitPhase } from 'registry/replacements'
-import type { ContainerDetails, ContainerRequest } from '../model/docker-shapes.ts'
-import { isJobTemplate } from '../model/jobs/job-labels.ts'
-import { composeIdentity, pathsLabel } from '../model/labels.ts'
+import type { ContainerDetails, ContainerRequest } from 'rollcall-core/model/docker-shapes'
+import { isJobTemplate } from 'rollcall-core/model/jobs/job-labels'
+import { composeIdentity, pathsLabel } from 'rollcall-core/model/labels'
 import type { Deployment } from '../operations/projects/deployment.ts'
 import type { Call, ProxyContext, Route } from './call.ts'
 import { withMessages } from './client-messages.ts'

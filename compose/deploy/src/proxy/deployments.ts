@@ -4,10 +4,10 @@
  * A detached `up` also knows its end, and finishes its deployment itself.
  */
 import { statSync } from 'node:fs'
-import { messageOf } from '../model/errors.ts'
-import type { ComposeIdentity } from '../model/labels.ts'
-import type { ComposeProject } from '../model/placement/compose-project.ts'
-import { SerialQueues } from '../model/serial-queues.ts'
+import { messageOf } from 'rollcall-core/model/errors'
+import type { ComposeIdentity } from 'rollcall-core/model/labels'
+import type { ComposeProject } from 'rollcall-core/model/placement/compose-project'
+import { SerialQueues } from 'rollcall-core/model/serial-queues'
 import type { FileSource } from '../operations/projects/deployed-files.ts'
 import type { Deployment } from '../operations/projects/deployment.ts'
 import { beginDeployment } from '../operations/projects/deployment.ts'

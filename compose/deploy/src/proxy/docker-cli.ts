@@ -5,9 +5,9 @@ import { constants } from 'node:os'
 import { relative } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { promisify } from 'node:util'
-import { PluginError } from '../model/errors.ts'
-import type { ComposeProject } from '../model/placement/compose-project.ts'
-import { parentPathsOf } from '../model/placement/project-data.ts'
+import { PluginError } from 'rollcall-core/model/errors'
+import type { ComposeProject } from 'rollcall-core/model/placement/compose-project'
+import { parentPathsOf } from 'rollcall-core/model/placement/project-data'
 
 /** Docker tells its plugins how it was called. */
 const docker = (): string => process.env.DOCKER_CLI_PLUGIN_ORIGINAL_CLI_COMMAND || 'docker'

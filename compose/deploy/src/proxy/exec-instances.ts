@@ -8,8 +8,8 @@
 import { Readable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
 import type { Millis } from 'registry/model'
-import type { Host } from '../engine/hosts.ts'
-import { longestPause } from '../model/backups/backup-policy.ts'
+import type { Host } from 'rollcall-core/engine/hosts'
+import { longestPause } from 'rollcall-core/model/backups/backup-policy'
 import type { Resources } from '../resources/resources.ts'
 
 /** The engine's response to one request to start an exec instance. */

@@ -2,8 +2,8 @@
 
 import { Transform } from 'node:stream'
 import { text } from 'node:stream/consumers'
-import type { Host } from '../engine/hosts.ts'
-import { HostUnreachable, messageOf } from '../model/errors.ts'
+import type { Host } from 'rollcall-core/engine/hosts'
+import { HostUnreachable, messageOf } from 'rollcall-core/model/errors'
 import { BuildResults } from '../resources/images/build-results.ts'
 import { listsFirst } from '../resources/images/compose-labels.ts'
 import { isIdOf, parseImageName } from '../resources/images/image-name.ts'

@@ -1,11 +1,11 @@
 /** What Compose sees of a scheduled job, whose container never starts, and whose placeholders are in the project's networks. */
-import { isEnabled, parseFilters } from '../engine/filters.ts'
-import type { ContainerDetails, ContainerSummary } from '../model/docker-shapes.ts'
-import { messageOf } from '../model/errors.ts'
-import { isJobTemplate } from '../model/jobs/job-labels.ts'
-import { jobPlaceholderPrefix } from '../model/jobs/job-plan.ts'
-import { composeIdentity, projectLabel } from '../model/labels.ts'
-import type { ProjectRecord } from '../model/project-record.ts'
+import { isEnabled, parseFilters } from 'rollcall-core/engine/filters'
+import type { ContainerDetails, ContainerSummary } from 'rollcall-core/model/docker-shapes'
+import { messageOf } from 'rollcall-core/model/errors'
+import { isJobTemplate } from 'rollcall-core/model/jobs/job-labels'
+import { jobPlaceholderPrefix } from 'rollcall-core/model/jobs/job-plan'
+import { composeIdentity, projectLabel } from 'rollcall-core/model/labels'
+import type { ProjectRecord } from 'rollcall-core/model/project-record'
 import { serviceOf } from '../operations/backups/backed-up-data.ts'
 import type { Call, ProxyContext } from './call.ts'
 

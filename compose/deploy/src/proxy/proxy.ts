@@ -1,7 +1,7 @@
 /** A server that speaks the Docker Engine API and passes each request to the hosts that it concerns. */
 import http, { type IncomingMessage, type Server, type ServerResponse } from 'node:http'
+import { messageOf } from 'rollcall-core/model/errors'
 import type { Cluster } from '../engine/cluster.ts'
-import { messageOf } from '../model/errors.ts'
 import { resourcesOf } from '../resources/resources.ts'
 import { Call, type ProxyContext, splitPath, statusOf } from './call.ts'
 import { noteMessage } from './client-messages.ts'

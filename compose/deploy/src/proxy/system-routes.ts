@@ -2,10 +2,10 @@
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http'
 import { createInterface } from 'node:readline'
 import { text } from 'node:stream/consumers'
-import { compareApiVersions } from '../engine/engine.ts'
-import type { Host } from '../engine/hosts.ts'
-import type { Labels } from '../model/docker-shapes.ts'
-import { PluginError } from '../model/errors.ts'
+import { compareApiVersions } from 'rollcall-core/engine/engine'
+import type { Host } from 'rollcall-core/engine/hosts'
+import type { Labels } from 'rollcall-core/model/docker-shapes'
+import { PluginError } from 'rollcall-core/model/errors'
 import type { Call, ProxyContext, Route } from './call.ts'
 
 const pruneCommands: Record<string, string> = {

@@ -1,11 +1,11 @@
 /** Joins the records of the projects with the hosts' samples. Asks only the registry, and needs no quorum. */
 import { dataUnit } from 'registry/ownership'
 import type { HostResources } from 'registry/resources'
+import type { FailoverAssignment } from 'rollcall-core/model/failover/failover-records'
+import { union } from 'rollcall-core/model/lists'
+import { inRegistry } from 'rollcall-core/store/in-registry'
 import type { ClusterLoad, HostRoom, ProjectLoad, Workload } from '../model/balance/cluster-load.ts'
-import type { FailoverAssignment } from '../model/failover/failover-records.ts'
-import { union } from '../model/lists.ts'
 import { markedHosts } from '../store/host-records.ts'
-import { inRegistry } from '../store/in-registry.ts'
 import type { Resources } from './resources.ts'
 
 interface MeasuredLoad extends ClusterLoad {

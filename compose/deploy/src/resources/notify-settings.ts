@@ -11,11 +11,11 @@ import {
   parseNotifySettings,
 } from 'registry/notify-settings'
 import { privateTarEntry, readTar, writeTar } from 'registry/tar'
-import { during } from '../engine/activities.ts'
-import { findAgent } from '../engine/agent-container.ts'
+import { during } from 'rollcall-core/engine/activities'
+import { findAgent } from 'rollcall-core/engine/agent-container'
+import type { Host } from 'rollcall-core/engine/hosts'
+import { messageOf, Refusal } from 'rollcall-core/model/errors'
 import { hostsAndWitnesses } from '../engine/cluster.ts'
-import type { Host } from '../engine/hosts.ts'
-import { messageOf, Refusal } from '../model/errors.ts'
 import type { Resources } from './resources.ts'
 
 const agentUser = 10_001

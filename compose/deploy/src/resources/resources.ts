@@ -1,10 +1,10 @@
 /** The cluster-wide resources that one proxy shares among its requests. */
 
+import { SerialQueues } from 'rollcall-core/model/serial-queues'
 import { type Clock, systemClock } from '../engine/clock.ts'
 import type { Cluster } from '../engine/cluster.ts'
 import { Inventory } from '../engine/inventory.ts'
 import { HostDisk } from '../helper/host-disk.ts'
-import { SerialQueues } from '../model/serial-queues.ts'
 import { Records } from '../store/records.ts'
 import { type OpenRecovery, openRecovery } from './backups/recovery-hosts.ts'
 import { ProjectFiles } from './files/project-files.ts'

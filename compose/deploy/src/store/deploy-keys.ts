@@ -2,7 +2,7 @@
 import { type Client, textOf } from 'registry/client'
 import type { Index } from 'registry/model'
 import { type JobState, jobNameIn, parseJob } from 'registry/scheduled-jobs'
-import { inRegistry, prefix } from './in-registry.ts'
+import { inRegistry, prefix } from 'rollcall-core/store/in-registry'
 
 type Pair = Awaited<ReturnType<Client['kv']['list']>>['value'][number]
 

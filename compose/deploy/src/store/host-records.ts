@@ -2,9 +2,9 @@
 import { abandonedPrefix } from 'registry/abandoned-hosts'
 import { type Client, textOf } from 'registry/client'
 import { witnessMark } from 'registry/witnesses'
+import { Refusal } from 'rollcall-core/model/errors'
+import { inRegistry } from 'rollcall-core/store/in-registry'
 import type { Cluster } from '../engine/cluster.ts'
-import { Refusal } from '../model/errors.ts'
-import { inRegistry } from './in-registry.ts'
 
 const prefixes = { drained: 'rollcall/deploy/drained/', abandoned: abandonedPrefix }
 

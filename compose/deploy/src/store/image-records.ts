@@ -4,9 +4,9 @@
  */
 import { type Client, textOf } from 'registry/client'
 import { parseJsonText } from 'registry/json-text'
+import { Refusal } from 'rollcall-core/model/errors'
+import { inRegistry } from 'rollcall-core/store/in-registry'
 import * as z from 'zod/mini'
-import { Refusal } from '../model/errors.ts'
-import { inRegistry } from './in-registry.ts'
 
 const recordFormat = 1
 

@@ -1,9 +1,9 @@
 /** The valid records of projects and volumes. Names and IDs become parts of requests to Docker, so their characters are restricted. Pure. */
 import { posix } from 'node:path'
+import { projectLabel } from 'rollcall-core/model/labels'
+import { hasDerivedPaths } from 'rollcall-core/model/moves/move-paths'
+import type { MoveRecord } from 'rollcall-core/model/moves/move-record'
 import * as z from 'zod/mini'
-import { projectLabel } from '../model/labels.ts'
-import { hasDerivedPaths } from '../model/moves/move-paths.ts'
-import type { MoveRecord } from '../model/moves/move-record.ts'
 
 const text = z.string()
 const texts = z.array(text)

@@ -1,10 +1,10 @@
 /** The list of a project's revisions in the registry. A changed list can only choose among the revisions that the hosts have stored. */
 
 import type { Client } from 'registry/client'
+import type { RevisionList } from 'rollcall-core/model/revision'
+import { storedJson } from 'rollcall-core/model/stored-json'
+import { inRegistry } from 'rollcall-core/store/in-registry'
 import * as z from 'zod/mini'
-import type { RevisionList } from '../model/revision.ts'
-import { storedJson } from '../model/stored-json.ts'
-import { inRegistry } from './in-registry.ts'
 import { writeUnderLock } from './records.ts'
 
 const hash = z.string().check(z.regex(/^[0-9a-f]{64}$/))

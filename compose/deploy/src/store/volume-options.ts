@@ -4,12 +4,12 @@
  * request in the label of a hidden, empty volume.
  */
 import { randomBytes } from 'node:crypto'
+import { filterQuery } from 'rollcall-core/engine/filters'
+import type { Hosts } from 'rollcall-core/engine/hosts'
+import type { Volume } from 'rollcall-core/model/docker-shapes'
+import { storedFormat, storedJson } from 'rollcall-core/model/stored-json'
+import { hasOptions, holderName, idOption } from 'rollcall-core/model/volume-requests'
 import * as z from 'zod/mini'
-import { filterQuery } from '../engine/filters.ts'
-import type { Hosts } from '../engine/hosts.ts'
-import type { Volume } from '../model/docker-shapes.ts'
-import { storedFormat, storedJson } from '../model/stored-json.ts'
-import { hasOptions, holderName, idOption } from '../model/volume-requests.ts'
 
 const requestLabel = 'rollcall.deploy.volume'
 

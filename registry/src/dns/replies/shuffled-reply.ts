@@ -1,7 +1,7 @@
 /**
  * A cached reply about interchangeable instances that is sent with its records in another order each time. It is encoded once;
  * after that the octets of each record are copied to their new place. It pays with many services: for 5,000 with ten instances
- * each (`node scripts/bench/requests.ts --only 'any of'`) the server takes 22 µs for an A reply, and 45 with `RotatingReply`, of
+ * each (`node test/bench/requests.ts --only 'any of'`) the server takes 22 µs for an A reply, and 45 with `RotatingReply`, of
  * which fewer fit into the cache. Or many instances: for SRV of a service with 100 our own code takes 1 µs instead of 12. For one
  * service with ten instances there is no difference.
  *

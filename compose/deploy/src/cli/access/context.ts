@@ -8,7 +8,7 @@ import { dirname, join } from 'node:path'
 import { promisify } from 'node:util'
 import { print } from 'registrator/print'
 import { writeUserFile } from 'registry/user-file'
-import { messageOf } from '../../model/errors.ts'
+import { messageOf } from 'rollcall-core/model/errors'
 import { dockerDirectory, pluginDirectory } from './settings.ts'
 
 const run = (environment: NodeJS.ProcessEnv, file: string, ...args: string[]) =>

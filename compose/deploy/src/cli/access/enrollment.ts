@@ -1,7 +1,7 @@
 /** Makes the settings for a cluster from one of its hosts: finds out which member that host is, and obtains a token. */
 import { hostname, userInfo } from 'node:os'
-import { readToken } from '../../engine/agent-container.ts'
-import { PluginError } from '../../model/errors.ts'
+import { readToken } from 'rollcall-core/engine/agent-container'
+import { PluginError } from 'rollcall-core/model/errors'
 import { createDeployToken, deployTokenFile, mayDeploy, tokenAdvice } from './deploy-token.ts'
 import { confirmedHost, guessUrl, identify, isMember, localUrl, publicAddressOf } from './discovery.ts'
 import type { Logins } from './logins.ts'

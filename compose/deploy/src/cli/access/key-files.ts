@@ -5,9 +5,9 @@
 import { readFileSync, statSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { resolve } from 'node:path'
+import { messageOf, PluginError } from 'rollcall-core/model/errors'
 import { shellQuoted } from 'rollcall-installer/lib/text'
 import type { KeyFiles } from 'rollcall-installer/remote/ssh-keys'
-import { messageOf, PluginError } from '../../model/errors.ts'
 import { UsageError } from '../command-line.ts'
 import { readSettings, type Settings, writeSettings } from './settings.ts'
 

@@ -1,5 +1,5 @@
 /** The logins of one command: one for each URL. */
-import { Engine } from '../../engine/engine.ts'
+import { Engine } from 'rollcall-core/engine/engine'
 import { accessTo, type HostAccess } from './host-access.ts'
 import { SshConnections } from './ssh-connections.ts'
 

@@ -1,8 +1,8 @@
 /** Reads the members of the cluster. Needs no quorum. */
 import { type CheckShape, type Client, UnexpectedAnswer, Unreachable } from 'registry/client'
 import { parseEndpoint, type TunnelHostShape, tunnelAddressOf } from 'registry/network-peers'
-import { type Host, Hosts } from '../../engine/hosts.ts'
-import { messageOf, PluginError } from '../../model/errors.ts'
+import { type Host, Hosts } from 'rollcall-core/engine/hosts'
+import { messageOf, PluginError } from 'rollcall-core/model/errors'
 import { excludedHosts } from '../../store/host-records.ts'
 import { tokenAdvice } from './deploy-token.ts'
 

@@ -4,9 +4,9 @@ import { Readable } from 'node:stream'
 import { text } from 'node:stream/consumers'
 import type { Client, Fetch } from 'registry/client'
 import { agentAddress, asProgram, connect } from 'registry/connect'
-import { Engine, type EngineRequest } from '../../engine/engine.ts'
-import { hostTimeout } from '../../engine/host-timeout.ts'
-import { messageOf, PluginError } from '../../model/errors.ts'
+import { Engine, type EngineRequest } from 'rollcall-core/engine/engine'
+import { hostTimeout } from 'rollcall-core/engine/host-timeout'
+import { messageOf, PluginError } from 'rollcall-core/model/errors'
 import { dial as dialSocket, type HostAccess } from './host-access.ts'
 
 export interface AgentHost {

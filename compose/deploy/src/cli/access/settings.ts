@@ -3,8 +3,8 @@ import { mkdirSync, readFileSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { writeUserFile } from 'registry/user-file'
+import { messageOf, PluginError } from 'rollcall-core/model/errors'
 import * as z from 'zod/mini'
-import { messageOf, PluginError } from '../../model/errors.ts'
 
 export interface KnownHost {
   name: string

@@ -1,6 +1,6 @@
 /** Opens forwarded connections ahead of their use, because ssh needs a round trip for each. */
 import type { Duplex } from 'node:stream'
-import type { Dial } from '../../engine/engine.ts'
+import type { Dial } from 'rollcall-core/engine/engine'
 
 /** The first requests of a command come in groups of about this size. */
 const spareCount = 4

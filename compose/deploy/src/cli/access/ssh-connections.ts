@@ -4,10 +4,10 @@
  */
 
 import { printError } from 'registrator/print'
+import { display, lendTerminal } from 'rollcall-core/engine/activities'
+import { hostTimeout } from 'rollcall-core/engine/host-timeout'
+import { messageOf } from 'rollcall-core/model/errors'
 import { isKeyRefusal, keyAttempts, withKeyAdvice } from 'rollcall-installer/remote/ssh-keys'
-import { display, lendTerminal } from '../../engine/activities.ts'
-import { hostTimeout } from '../../engine/host-timeout.ts'
-import { messageOf } from '../../model/errors.ts'
 import { keepLogin, linkOf, takeLogin } from './kept-logins.ts'
 import { keyFilesOf } from './key-files.ts'
 import { hasOpenConnection, hasSecurityKey, loginConfiguration } from './ssh-configuration.ts'

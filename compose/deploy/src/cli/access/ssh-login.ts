@@ -10,7 +10,7 @@ import { connect, type Socket } from 'node:net'
 import { setTimeout as pause } from 'node:timers/promises'
 import { promisify } from 'node:util'
 import { printError } from 'registrator/print'
-import { hostTimeout } from '../../engine/host-timeout.ts'
+import { hostTimeout } from 'rollcall-core/engine/host-timeout'
 import { loginPrefix } from './kept-logins.ts'
 import { commonOptions, isSilence, optionsOf, type SshProcess, startSsh, withAdvice } from './ssh-process.ts'
 

@@ -1,8 +1,8 @@
 /** Runs the user's `ssh` under a supervisor, and explains its end. */
 import { type ChildProcess, spawn } from 'node:child_process'
 import type { Socket } from 'node:net'
+import { timeoutAdvice } from 'rollcall-core/engine/host-timeout'
 import { reasonIn } from 'rollcall-installer/remote/ssh-keys'
-import { timeoutAdvice } from '../../engine/host-timeout.ts'
 
 /**
  * Becomes ssh. File descriptor 3 closes however the plugin ends, and the subshell then ends ssh, unless the plugin has reported its exit.

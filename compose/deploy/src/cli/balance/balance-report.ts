@@ -5,6 +5,7 @@ import { wrap } from 'registry/flags'
 import { ownershipPrefix, parseOwnership, stoppedReason } from 'registry/ownership'
 import { plannedWorkKey } from 'registry/planned-work'
 import { memoryText } from 'registry/size-text'
+import { listOf } from 'rollcall-core/model/lists'
 import { balancePlan } from '../../model/balance/balance-plan.ts'
 import {
   type ClusterLoad,
@@ -13,7 +14,6 @@ import {
   type TakeoverShortage,
   takeoverShortages,
 } from '../../model/balance/cluster-load.ts'
-import { listOf } from '../../model/lists.ts'
 import { readClusterLoad } from '../../resources/cluster-load.ts'
 import type { Resources } from '../../resources/resources.ts'
 import { handoverCommand } from './handover-target.ts'

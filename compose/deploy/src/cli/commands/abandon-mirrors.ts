@@ -1,6 +1,6 @@
 /** The part of `abandon` that concerns mirrors. Only a takeover can use a mirror, and only before the host is abandoned. */
 import { dataUnit } from 'registry/ownership'
-import { messageOf, Refusal } from '../../model/errors.ts'
+import { messageOf, Refusal } from 'rollcall-core/model/errors'
 import { describeNewerMirror } from '../../operations/failover/standby-mirror.ts'
 import { RecoveryHosts } from '../../resources/backups/recovery-hosts.ts'
 import type { Resources } from '../../resources/resources.ts'

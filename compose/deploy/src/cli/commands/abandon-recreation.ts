@@ -1,6 +1,6 @@
 /** The second half of `abandon`: the offer to restore and recreate what the host ran. */
 import { print } from 'registrator/print'
-import { Refusal } from '../../model/errors.ts'
+import { Refusal } from 'rollcall-core/model/errors'
 import { recreateLostServices } from '../../operations/restores/lost-services.ts'
 import type { Predecessor } from '../../resources/networks/inheritance.ts'
 import type { Resources } from '../../resources/resources.ts'

@@ -1,13 +1,13 @@
 /** `docker rollcall protect --accept-data PROJECT`: lets the mirror follow a directory that was replaced without a command. */
 import { print } from 'registrator/print'
 import { dataUnit } from 'registry/ownership'
-import { PluginError, Refusal } from '../../model/errors.ts'
-import { unitTitle } from '../../model/failover/failover-records.ts'
+import { PluginError, Refusal } from 'rollcall-core/model/errors'
+import { unitTitle } from 'rollcall-core/model/failover/failover-records'
+import { inRegistry } from 'rollcall-core/store/in-registry'
+import { readOwnership } from 'rollcall-core/store/ownership-records'
 import { beginDeployment } from '../../operations/projects/deployment.ts'
 import type { LockedProject } from '../../operations/projects/locked-project.ts'
 import type { Resources } from '../../resources/resources.ts'
-import { inRegistry } from '../../store/in-registry.ts'
-import { readOwnership } from '../../store/ownership-records.ts'
 import { UsageError } from '../command-line.ts'
 import { requireProject } from './backup.ts'
 

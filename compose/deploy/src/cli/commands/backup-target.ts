@@ -1,10 +1,10 @@
 /** `docker rollcall backup target`: lists, adds, changes and removes the places that get backups besides another host. */
 import { readFileSync } from 'node:fs'
 import { print } from 'registrator/print'
-import type { Host } from '../../engine/hosts.ts'
-import { intervalAdvice, intervalIn, intervalText } from '../../model/backups/backup-policy.ts'
-import { type BackupSettings, type FurtherTarget, readableTargets } from '../../model/backups/recovery-plan.ts'
-import { messageOf, PluginError, Refusal } from '../../model/errors.ts'
+import type { Host } from 'rollcall-core/engine/hosts'
+import { intervalAdvice, intervalIn, intervalText } from 'rollcall-core/model/backups/backup-policy'
+import { type BackupSettings, type FurtherTarget, readableTargets } from 'rollcall-core/model/backups/recovery-plan'
+import { messageOf, PluginError, Refusal } from 'rollcall-core/model/errors'
 import {
   changeSettings,
   givenPassword,

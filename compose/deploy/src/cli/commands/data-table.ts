@@ -1,6 +1,6 @@
 /** The modes of `x-rollcall.data` in the output of `plan`. */
-import type { DataMode } from '../../model/data-modes.ts'
-import { union } from '../../model/lists.ts'
+import type { DataMode } from 'rollcall-core/model/data-modes'
+import { union } from 'rollcall-core/model/lists'
 import type { ModeChange } from '../../operations/projects/mode-changes.ts'
 import { table } from './tables.ts'
 

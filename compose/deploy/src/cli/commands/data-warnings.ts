@@ -1,8 +1,8 @@
 /** What `up` and `status` say about data that was left behind or has no backup. Only `up` has the Compose file, so it records both. */
 import type { Client } from 'registry/client'
-import { messageOf } from '../../model/errors.ts'
-import { type HostContainer, serviceRecordIn } from '../../model/observed-record.ts'
-import type { ProjectRecord } from '../../model/project-record.ts'
+import { messageOf } from 'rollcall-core/model/errors'
+import { type HostContainer, serviceRecordIn } from 'rollcall-core/model/observed-record'
+import type { ProjectRecord } from 'rollcall-core/model/project-record'
 import type { Deployment } from '../../operations/projects/deployment.ts'
 import { formerDataOf, formerDataText, recordFormerData, unusedData } from '../../operations/projects/former-data.ts'
 import type { LockedProject } from '../../operations/projects/locked-project.ts'

@@ -4,13 +4,13 @@
  */
 
 import { posix } from 'node:path'
+import { discardBackups } from 'rollcall-core/model/backups/removed-backups'
+import { PluginError } from 'rollcall-core/model/errors'
+import { composeIdentity } from 'rollcall-core/model/labels'
+import { union } from 'rollcall-core/model/lists'
+import { projectPathsOn } from 'rollcall-core/model/observed-record'
+import type { ProjectRecord } from 'rollcall-core/model/project-record'
 import type { Cluster } from '../../engine/cluster.ts'
-import { discardBackups } from '../../model/backups/removed-backups.ts'
-import { PluginError } from '../../model/errors.ts'
-import { composeIdentity } from '../../model/labels.ts'
-import { union } from '../../model/lists.ts'
-import { projectPathsOn } from '../../model/observed-record.ts'
-import type { ProjectRecord } from '../../model/project-record.ts'
 import { beginDeployment } from '../../operations/projects/deployment.ts'
 import { type Resources, resourcesOf } from '../../resources/resources.ts'
 

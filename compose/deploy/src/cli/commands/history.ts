@@ -1,11 +1,11 @@
 /** `docker rollcall history PROJECT`: lists the revisions that a rollback can restore. Needs no quorum, and changes nothing. */
 
 import { print } from 'registrator/print'
+import { messageOf, PluginError } from 'rollcall-core/model/errors'
+import { isProjectName } from 'rollcall-core/model/host-paths'
+import { union } from 'rollcall-core/model/lists'
+import type { Revision, RevisionList, ServiceRevision } from 'rollcall-core/model/revision'
 import type { Cluster } from '../../engine/cluster.ts'
-import { messageOf, PluginError } from '../../model/errors.ts'
-import { isProjectName } from '../../model/host-paths.ts'
-import { union } from '../../model/lists.ts'
-import type { Revision, RevisionList, ServiceRevision } from '../../model/revision.ts'
 import { describeChanges, revisionChanges } from '../../model/service-changes.ts'
 import { revisionReader } from '../../operations/revisions/preview.ts'
 import type { Resources } from '../../resources/resources.ts'

@@ -1,8 +1,8 @@
 /** `docker rollcall host ls`, or `hosts`: shows which hosts take containers. Needs no quorum. */
 import { print } from 'registrator/print'
+import type { Host } from 'rollcall-core/engine/hosts'
+import { PluginError, Refusal } from 'rollcall-core/model/errors'
 import { type Cluster, isWitnessName } from '../../engine/cluster.ts'
-import type { Host } from '../../engine/hosts.ts'
-import { PluginError, Refusal } from '../../model/errors.ts'
 import { resourcesOf } from '../../resources/resources.ts'
 import { markedHosts } from '../../store/host-records.ts'
 import { parseOperands, UsageError } from '../command-line.ts'

@@ -1,7 +1,7 @@
 /** Reads the variables behind the secrets and configs of scheduled jobs. `docker compose config` prints only the names of these variables. */
-import { hasSchedule } from '../../model/jobs/job-labels.ts'
-import type { ComposeProject } from '../../model/placement/compose-project.ts'
-import { injectedSecretsOf } from '../../model/service-notes.ts'
+import { hasSchedule } from 'rollcall-core/model/jobs/job-labels'
+import type { ComposeProject } from 'rollcall-core/model/placement/compose-project'
+import { injectedSecretsOf } from 'rollcall-core/model/service-notes'
 import { interpolate } from '../../proxy/variables.ts'
 
 /**

@@ -1,12 +1,12 @@
 /** `docker rollcall plan [COMPOSE OPTIONS] [SERVICE...]`: shows where each service would run, and what `up` would change. Changes nothing. */
 
 import { print } from 'registrator/print'
+import { newPortWarnings } from 'rollcall-core/model/placement/following-ports'
+import type { Placement } from 'rollcall-core/model/placement/placement-shapes'
+import { describeRevision } from 'rollcall-core/model/revision'
 import type { Cluster } from '../../engine/cluster.ts'
 import { dataSettingsOf } from '../../model/data-settings.ts'
-import { newPortWarnings } from '../../model/placement/following-ports.ts'
-import type { Placement } from '../../model/placement/placement-shapes.ts'
 import { unsupportedKeys } from '../../model/placement/unsupported.ts'
-import { describeRevision } from '../../model/revision.ts'
 import { ignoredSettingWarnings } from '../../model/settings/ignored-settings.ts'
 import type { UpdatePolicy } from '../../model/update-policy.ts'
 import { updatePolicies } from '../../model/update-policy.ts'

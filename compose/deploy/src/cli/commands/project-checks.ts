@@ -1,10 +1,10 @@
 /** What a Compose command checks and plans under the project's lock, before its first change. */
 
-import { Refusal } from '../../model/errors.ts'
-import { hasSchedule } from '../../model/jobs/job-labels.ts'
-import { composeIdentity } from '../../model/labels.ts'
-import { newPortWarnings } from '../../model/placement/following-ports.ts'
-import type { ServicePlacement } from '../../model/placement/placement-shapes.ts'
+import { Refusal } from 'rollcall-core/model/errors'
+import { hasSchedule } from 'rollcall-core/model/jobs/job-labels'
+import { composeIdentity } from 'rollcall-core/model/labels'
+import { newPortWarnings } from 'rollcall-core/model/placement/following-ports'
+import type { ServicePlacement } from 'rollcall-core/model/placement/placement-shapes'
 import { ignoredSettingWarnings } from '../../model/settings/ignored-settings.ts'
 import { backupObstacles } from '../../operations/backups/backup-obstacles.ts'
 import type { UnitChoice } from '../../operations/failover/standby-choices.ts'

@@ -1,9 +1,9 @@
 /** The list and the question of `docker rollcall prune`. Pure. */
 
 import { sizeText } from 'registry/size-text'
-import { timeText } from '../../model/backups/backup-order.ts'
-import { timeOfOldCopy } from '../../model/moves/move-paths.ts'
-import type { Leftover } from '../../recovery/cleanup/leftovers.ts'
+import { timeText } from 'rollcall-core/model/backups/backup-order'
+import { timeOfOldCopy } from 'rollcall-core/model/moves/move-paths'
+import type { Leftover } from 'rollcall-recovery/cleanup/leftovers'
 import { table } from './tables.ts'
 
 export interface Item extends Omit<Leftover, 'kind'> {

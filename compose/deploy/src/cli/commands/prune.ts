@@ -1,9 +1,9 @@
 /** `docker rollcall prune`: lists old images, data and backups, and deletes them after a confirmation. No project stays locked during the question. */
 import { print } from 'registrator/print'
+import type { Host } from 'rollcall-core/engine/hosts'
+import { PluginError } from 'rollcall-core/model/errors'
+import { union } from 'rollcall-core/model/lists'
 import type { Cluster } from '../../engine/cluster.ts'
-import type { Host } from '../../engine/hosts.ts'
-import { PluginError } from '../../model/errors.ts'
-import { union } from '../../model/lists.ts'
 import { type OldImage, releaseOldImage } from '../../operations/cleanup/old-images.ts'
 import { type Prunable, prunableOf, unreachableHost } from '../../operations/cleanup/prunable.ts'
 import { isRedundant } from '../../operations/cleanup/redundant-copies.ts'

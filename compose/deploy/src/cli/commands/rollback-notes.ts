@@ -1,11 +1,11 @@
 /** What the user should know before confirming a rollback. */
 
-import { mayHoldData } from '../../model/data-kinds.ts'
-import type { MountPoint } from '../../model/docker-shapes.ts'
-import { listOf } from '../../model/lists.ts'
-import { isAnonymousVolume } from '../../model/observed-record.ts'
+import { mayHoldData } from 'rollcall-core/model/data-kinds'
+import type { MountPoint } from 'rollcall-core/model/docker-shapes'
+import { listOf } from 'rollcall-core/model/lists'
+import { isAnonymousVolume } from 'rollcall-core/model/observed-record'
+import { notesIn } from 'rollcall-core/model/service-notes'
 import { namesIn } from '../../model/service-changes.ts'
-import { notesIn } from '../../model/service-notes.ts'
 import type { LockedProject } from '../../operations/projects/locked-project.ts'
 import { mountsOn } from '../../operations/relocation/mounted-paths.ts'
 import type { RollbackPlan, ServiceRollback } from '../../operations/revisions/rollback-plan.ts'

@@ -1,12 +1,12 @@
 /** `docker rollcall rollback PROJECT [REVISION]`: restores the containers and read-only files of a revision, without the project's directory. */
 
 import { print } from 'registrator/print'
+import { timeText } from 'rollcall-core/model/backups/backup-order'
+import { unfinishedRestore } from 'rollcall-core/model/backups/backup-records'
+import { messageOf, PluginError, Refusal } from 'rollcall-core/model/errors'
+import type { Revision, RevisionList } from 'rollcall-core/model/revision'
+import { describeRevision, isDeploymentJob } from 'rollcall-core/model/revision'
 import type { Cluster } from '../../engine/cluster.ts'
-import { timeText } from '../../model/backups/backup-order.ts'
-import { unfinishedRestore } from '../../model/backups/backup-records.ts'
-import { messageOf, PluginError, Refusal } from '../../model/errors.ts'
-import type { Revision, RevisionList } from '../../model/revision.ts'
-import { describeRevision, isDeploymentJob } from '../../model/revision.ts'
 import { beginDeployment } from '../../operations/projects/deployment.ts'
 import type { ProjectState } from '../../operations/projects/project-state.ts'
 import { containersOf } from '../../operations/projects/project-state.ts'

@@ -1,5 +1,5 @@
 /** Runs `up` in detached mode, with rolling updates for the services that ask for them. */
-import { messageOf } from '../../model/errors.ts'
+import { messageOf } from 'rollcall-core/model/errors'
 import { updatePolicies } from '../../model/update-policy.ts'
 import type { ProjectWithRevisions } from '../../operations/revisions/project-revisions.ts'
 import type { ProxyContext } from '../../proxy/call.ts'

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { matchSnapshot } from '../../../../../test/snapshot.ts'
-import { composeRequest } from '../../../test/proxy-bench.ts'
+import { composeRequest } from '../../../../test/proxy-bench.ts'
 import { runningTable } from './tables.ts'
 
 describe('the table after up', () => {

@@ -1,7 +1,7 @@
 /** Reads the values of `--at` and of similar options. */
 import type { Millis } from 'registry/model'
-import { timeText } from '../../model/backups/backup-order.ts'
-import { durationIn } from '../../model/backups/backup-policy.ts'
+import { timeText } from 'rollcall-core/model/backups/backup-order'
+import { durationIn } from 'rollcall-core/model/backups/backup-policy'
 import { UsageError } from '../command-line.ts'
 
 /** A time without a zone is local, and a date alone means the end of that day. Undefined for an invalid text. */

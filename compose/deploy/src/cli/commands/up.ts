@@ -1,10 +1,10 @@
 /** The steps of a detached `up`, in their order. Each step takes the result of the step that it depends on. */
 
 import { print } from 'registrator/print'
-import { isJobTemplate } from '../../model/jobs/job-labels.ts'
-import { composeIdentity, pathsLabel } from '../../model/labels.ts'
-import { listOf } from '../../model/lists.ts'
-import type { HostContainer } from '../../model/observed-record.ts'
+import { isJobTemplate } from 'rollcall-core/model/jobs/job-labels'
+import { composeIdentity, pathsLabel } from 'rollcall-core/model/labels'
+import { listOf } from 'rollcall-core/model/lists'
+import type { HostContainer } from 'rollcall-core/model/observed-record'
 import { failoverWarnings } from '../../operations/failover/standby-choices.ts'
 import { containersWithOldSecrets, warnOfJobsLeftBehind } from '../../operations/jobs/outdated-jobs.ts'
 import type { Deployment, DeploymentOutcome, DeploymentResult } from '../../operations/projects/deployment.ts'

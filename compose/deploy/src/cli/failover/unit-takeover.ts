@@ -10,14 +10,16 @@ import {
   outdatesMirror,
   withSwappedHosts,
 } from 'registry/ownership'
-import type { Host } from '../../engine/hosts.ts'
-import { describeBackup } from '../../model/backups/backup-order.ts'
-import type { DataSet } from '../../model/backups/recovery-plan.ts'
-import type { ContainerSummary } from '../../model/docker-shapes.ts'
-import { HostUnreachable, messageOf, Refusal } from '../../model/errors.ts'
-import { unitNameOf } from '../../model/failover/failover-plan.ts'
-import { unitTitle } from '../../model/failover/failover-records.ts'
-import { listOf } from '../../model/lists.ts'
+import type { Host } from 'rollcall-core/engine/hosts'
+import { describeBackup } from 'rollcall-core/model/backups/backup-order'
+import type { DataSet } from 'rollcall-core/model/backups/recovery-plan'
+import type { ContainerSummary } from 'rollcall-core/model/docker-shapes'
+import { HostUnreachable, messageOf, Refusal } from 'rollcall-core/model/errors'
+import { unitNameOf } from 'rollcall-core/model/failover/failover-plan'
+import { unitTitle } from 'rollcall-core/model/failover/failover-records'
+import { listOf } from 'rollcall-core/model/lists'
+import { inRegistry } from 'rollcall-core/store/in-registry'
+import { changeOwnership, readOwnership } from 'rollcall-core/store/ownership-records'
 import { serviceOf } from '../../operations/backups/backed-up-data.ts'
 import { identifyData, noteCompleteCopy } from '../../operations/cleanup/redundant-copies.ts'
 import { describeMirror, usableMirror } from '../../operations/failover/standby-mirror.ts'
@@ -27,8 +29,6 @@ import { requireSilent } from '../../operations/restores/restore-obstacles.ts'
 import { untilReady } from '../../operations/updates/readiness.ts'
 import { listBackups, reportedBackups } from '../../resources/backups/backup-list.ts'
 import type { Resources } from '../../resources/resources.ts'
-import { inRegistry } from '../../store/in-registry.ts'
-import { changeOwnership, readOwnership } from '../../store/ownership-records.ts'
 
 const pollInterval: Millis = 250
 /** After `up` or a takeover, the standby needs a moment. */

@@ -3,11 +3,12 @@
  * receiver. The rest travels as a tar archive through this machine, which needs no password, and keeps the times of arrival.
  * The leaving host keeps its copy of those repositories.
  */
+
+import { dataSetNamed, repositoriesDirectory } from 'rollcall-core/model/backups/recovery-plan'
+import { messageOf } from 'rollcall-core/model/errors'
+import { isProjectName } from 'rollcall-core/model/host-paths'
 import { fail } from 'rollcall-installer/lib/errors'
 import { inParallel } from 'rollcall-installer/lib/waiting'
-import { dataSetNamed, repositoriesDirectory } from '../../model/backups/recovery-plan.ts'
-import { messageOf } from '../../model/errors.ts'
-import { isProjectName } from '../../model/host-paths.ts'
 import { dataOnHost } from '../../model/recorded-data.ts'
 import { RecoveryHosts } from '../../resources/backups/recovery-hosts.ts'
 import type { Resources } from '../../resources/resources.ts'

@@ -1,7 +1,8 @@
 /** Finds the addresses at which this machine reaches new entry hosts, and tries their ports as a visitor would. */
+
+import { listOf, union } from 'rollcall-core/model/lists'
 import { type Clock, systemClock } from '../../engine/clock.ts'
 import type { VisitorNetwork } from '../../engine/visitor-network.ts'
-import { listOf, union } from '../../model/lists.ts'
 import { type EntryPoint, loginAddresses } from '../sites/entry-addresses.ts'
 import { retry } from '../sites/retry.ts'
 import { describeClosedPorts } from '../sites/site-verdict.ts'

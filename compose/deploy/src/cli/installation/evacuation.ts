@@ -1,9 +1,10 @@
 /** Moves the containers, the data and the received backups off a running host. */
+
+import { Refusal } from 'rollcall-core/model/errors'
+import { failoverLabel } from 'rollcall-core/model/failover/failover-policy'
+import { composeIdentity } from 'rollcall-core/model/labels'
 import { fail } from 'rollcall-installer/lib/errors'
 import { type Phase, phase } from 'rollcall-installer/lib/phases'
-import { Refusal } from '../../model/errors.ts'
-import { failoverLabel } from '../../model/failover/failover-policy.ts'
-import { composeIdentity } from '../../model/labels.ts'
 import { remainingData } from '../../operations/relocation/remaining-data.ts'
 import { spreadNotifySettings } from '../../resources/notify-settings.ts'
 import type { Resources } from '../../resources/resources.ts'

@@ -1,6 +1,7 @@
 /** `docker rollcall init` and `docker rollcall host`: the commands that log in to hosts, and run the installer there (decision 44). */
+
+import { Refusal } from 'rollcall-core/model/errors'
 import { Failure } from 'rollcall-installer/lib/errors'
-import { Refusal } from '../../model/errors.ts'
 import { takeKeyFiles, useKeyFiles } from '../access/key-files.ts'
 import { UsageError } from '../command-line.ts'
 import { addHosts, removeHost, replaceHost } from './host-changes.ts'

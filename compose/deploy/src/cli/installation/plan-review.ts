@@ -1,10 +1,10 @@
 /** Shows a plan, asks, and applies its phases with progress. */
 import { print, printError } from 'registrator/print'
 import { UnexpectedAnswer, Unreachable } from 'registry/client'
+import { during } from 'rollcall-core/engine/activities'
+import { PluginError, Refusal } from 'rollcall-core/model/errors'
 import { Failure } from 'rollcall-installer/lib/errors'
 import { listPhases, type Phase } from 'rollcall-installer/lib/phases'
-import { during } from '../../engine/activities.ts'
-import { PluginError, Refusal } from '../../model/errors.ts'
 import { confirm } from '../confirmation.ts'
 import type { HostOptions } from './host-options.ts'
 

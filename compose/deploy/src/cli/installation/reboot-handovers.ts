@@ -1,9 +1,9 @@
 /** Hands the units of a host over before its reboot, and gives the host its roles back afterwards. */
 
 import { print } from 'registrator/print'
+import { PluginError } from 'rollcall-core/model/errors'
+import { union } from 'rollcall-core/model/lists'
 import { fail } from 'rollcall-installer/lib/errors'
-import { PluginError } from '../../model/errors.ts'
-import { union } from '../../model/lists.ts'
 import { tryToChangeStandbys } from '../../operations/failover/standby-change.ts'
 import { beginDeployment } from '../../operations/projects/deployment.ts'
 import type { Resources } from '../../resources/resources.ts'

@@ -1,9 +1,10 @@
 /** The phases that make the hosts of a plan members. Each phase can be repeated. */
+
+import { during } from 'rollcall-core/engine/activities'
 import { movesAddress } from 'rollcall-installer/lib/entry-settings'
 import { fail } from 'rollcall-installer/lib/errors'
 import { type Phase, phase } from 'rollcall-installer/lib/phases'
 import { inParallel } from 'rollcall-installer/lib/waiting'
-import { during } from '../../engine/activities.ts'
 import { loadBalancerKey } from './entry-choice.ts'
 import { testEntryPorts } from './entry-ports.ts'
 import { HostLinks } from './host-links.ts'

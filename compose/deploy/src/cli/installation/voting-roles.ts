@@ -1,6 +1,7 @@
 /** Decides which new hosts vote, refuses a useless witness, and says what the voters mean for a cluster. Pure. */
+
+import { votersMin } from 'rollcall-core/model/failover/failover-policy'
 import type { HostFacts } from 'rollcall-installer/remote/facts'
-import { votersMin } from '../../model/failover/failover-policy.ts'
 
 type VotingHost = Pick<HostFacts, 'name' | 'cluster' | 'settings'> & {
   isWitness: boolean

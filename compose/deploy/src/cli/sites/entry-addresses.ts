@@ -1,8 +1,8 @@
 /** The addresses at which visitors reach the entry point, and thus the addresses that belong into DNS records. */
 import { isIP, isIPv4 } from 'node:net'
+import { listOf } from 'rollcall-core/model/lists'
 import { isInternetAddress } from 'rollcall-installer/lib/addresses'
 import type { VisitorNetwork } from '../../engine/visitor-network.ts'
-import { listOf } from '../../model/lists.ts'
 import { isTunnelAddress } from '../access/members.ts'
 
 export interface EntryHost {

@@ -1,9 +1,9 @@
 /** Finds the sites whose names a project did not have before an `up`. Pure. */
 import { siteUrls } from 'registry/entry-point'
 import { typedText, typedTruth } from 'registry/typed-values'
-import { composeIdentity } from '../../model/labels.ts'
-import type { HostContainer } from '../../model/observed-record.ts'
-import type { ComposeProject } from '../../model/placement/compose-project.ts'
+import { composeIdentity } from 'rollcall-core/model/labels'
+import type { HostContainer } from 'rollcall-core/model/observed-record'
+import type { ComposeProject } from 'rollcall-core/model/placement/compose-project'
 import type { Site } from './site-verdict.ts'
 
 /** Returns one site for each name, with the shortest path. Leaves out the services with SERVICE_SITE_CHECK=false. */

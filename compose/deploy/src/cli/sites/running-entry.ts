@@ -1,11 +1,11 @@
 /** Finds the entry point of a running cluster. Needs no quorum. */
 import { isIPv4 } from 'node:net'
 import { entryMeta, entryService, floatingMeta, floatingService, proxyContainer } from 'registry/entry-point'
+import type { ContainerSummary } from 'rollcall-core/model/docker-shapes'
+import { union } from 'rollcall-core/model/lists'
 import type { Cluster } from '../../engine/cluster.ts'
 import type { Located } from '../../engine/inventory.ts'
 import type { VisitorNetwork } from '../../engine/visitor-network.ts'
-import type { ContainerSummary } from '../../model/docker-shapes.ts'
-import { union } from '../../model/lists.ts'
 import { type EntryHost, type EntryPoint, loginAddresses, visitorAddress } from './entry-addresses.ts'
 
 /** @param containers the containers outside the project @returns undefined if no host runs Rollcall's Traefik */

@@ -2,9 +2,9 @@
  * Gathers the facts for the advice of `up` and `plan` about a project's sites. The only requests ask for the ports of images. A project
  * causes them only if Rollcall's Traefik runs, and `up` sends them only for a new project and for the new containers of a site.
  */
-import { composeIdentity } from '../../model/labels.ts'
-import type { HostContainer } from '../../model/observed-record.ts'
-import type { ComposeService } from '../../model/placement/compose-project.ts'
+import { composeIdentity } from 'rollcall-core/model/labels'
+import type { HostContainer } from 'rollcall-core/model/observed-record'
+import type { ComposeService } from 'rollcall-core/model/placement/compose-project'
 import { type ImagePorts, tcpPortsIn } from '../../model/sites/http-ports.ts'
 import { isSite, traefikSwitchOf } from '../../model/sites/site-labels.ts'
 import { siteOverrideAdvice } from '../../model/sites/site-override.ts'

@@ -5,8 +5,8 @@
  * the entry point's own address tell the faults of the cluster from the faults of the DNS record.
  */
 import { isIPv6 } from 'node:net'
+import { listOf, union } from 'rollcall-core/model/lists'
 import { isInternetAddress } from 'rollcall-installer/lib/addresses'
-import { listOf, union } from '../../model/lists.ts'
 import { addressesOf, type EntryPoint, recordTarget } from './entry-addresses.ts'
 import type { ClosedPort, Visit } from './visit.ts'
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import type { LogEntry } from 'registry/container-logs'
-import { logFrame } from '../../../test/log-bench.ts'
+import { logFrame } from '../../../../test/log-bench.ts'
 import { LogDecoder } from './log-decoder.ts'
 
 const stamp = '2026-01-31T03:00:00.000000007Z '

@@ -2,8 +2,8 @@
 import { setMaxListeners } from 'node:events'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { type LogMessage, logLinesMax } from 'registry/container-logs'
+import { PluginError } from 'rollcall-core/model/errors'
 import { systemClock } from '../../engine/clock.ts'
-import { PluginError } from '../../model/errors.ts'
 import type { OpenedCluster } from '../access/open-cluster.ts'
 import { HostLogs, type LogSubscription } from './host-logs.ts'
 

@@ -9,7 +9,7 @@ import type { AddressInfo } from 'node:net'
 import { text } from 'node:stream/consumers'
 import { pipeline } from 'node:stream/promises'
 import { logStreamMeta, logStreamPath } from 'registry/container-logs'
-import { messageOf, PluginError } from '../../model/errors.ts'
+import { messageOf, PluginError } from 'rollcall-core/model/errors'
 import { type LogCluster, streamLogs } from './log-stream.ts'
 import type { UiSession } from './ui-session.ts'
 

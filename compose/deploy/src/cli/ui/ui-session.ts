@@ -1,9 +1,9 @@
 /** A sign-in to the agents' web UI. The session keeps the cookie itself, because a browser would send the cookie to every local port. */
 import type { IncomingMessage } from 'node:http'
 import { Readable } from 'node:stream'
-import type { EngineRequest } from '../../engine/engine.ts'
-import { hostTimeout } from '../../engine/host-timeout.ts'
-import { PluginError } from '../../model/errors.ts'
+import type { EngineRequest } from 'rollcall-core/engine/engine'
+import { hostTimeout } from 'rollcall-core/engine/host-timeout'
+import { PluginError } from 'rollcall-core/model/errors'
 import { tokenAdvice } from '../access/deploy-token.ts'
 import type { AgentAccess, SendRequest } from '../access/registry-client.ts'
 

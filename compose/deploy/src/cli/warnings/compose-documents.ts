@@ -1,6 +1,7 @@
 /** Parses the text of a Compose file. Load this module on demand, because the parser is large. Pure. */
+
+import { settingsKey } from 'rollcall-core/model/failover/project-settings'
 import { isNode, parseAllDocuments, visit } from 'yaml'
-import { settingsKey } from '../../model/failover/project-settings.ts'
 import { type ComposeDocument, entriesOf } from '../../model/settings/misplaced-keys.ts'
 
 /** Leaves out a document whose aliases cannot be resolved. */

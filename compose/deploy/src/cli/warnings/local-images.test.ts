@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
+import type { ComposeService } from 'rollcall-core/model/placement/compose-project'
 import { assertMentions } from '../../../../../test/mentions.ts'
 import { matchSnapshot } from '../../../../../test/snapshot.ts'
-import type { ComposeService } from '../../model/placement/compose-project.ts'
 import { parseImageName } from '../../resources/images/image-name.ts'
 import { contextSocket } from '../access/context.ts'
 import { localImageAdvice } from './local-images.ts'

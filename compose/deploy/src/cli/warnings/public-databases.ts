@@ -7,12 +7,12 @@ import {
   publicDatabaseAdvice,
   publicDatabaseTitle,
 } from 'registry/public-databases'
+import type { Labels } from 'rollcall-core/model/docker-shapes'
+import { hasSchedule } from 'rollcall-core/model/jobs/job-labels'
+import { listOf, union } from 'rollcall-core/model/lists'
+import type { ComposeService } from 'rollcall-core/model/placement/compose-project'
+import { isFollowing } from 'rollcall-core/model/placement/following-ports'
 import type { Cluster } from '../../engine/cluster.ts'
-import type { Labels } from '../../model/docker-shapes.ts'
-import { hasSchedule } from '../../model/jobs/job-labels.ts'
-import { listOf, union } from '../../model/lists.ts'
-import type { ComposeService } from '../../model/placement/compose-project.ts'
-import { isFollowing } from '../../model/placement/following-ports.ts'
 import type { LocalProject } from '../commands/local-project.ts'
 import { HostAddresses } from './host-addresses.ts'
 

@@ -11,9 +11,9 @@ import {
   publicDatabaseIdPrefix,
   publicDatabaseTitle,
 } from 'registry/public-databases'
+import type { Host } from 'rollcall-core/engine/hosts'
+import type { ContainerSummary } from 'rollcall-core/model/docker-shapes'
 import type { Cluster } from '../../engine/cluster.ts'
-import type { Host } from '../../engine/hosts.ts'
-import type { ContainerSummary } from '../../model/docker-shapes.ts'
 import { HostAddresses } from './host-addresses.ts'
 import { adviceText, withReach } from './public-databases.ts'
 

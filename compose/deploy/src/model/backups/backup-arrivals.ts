@@ -3,8 +3,8 @@
  * An honest clock can be wrong too, so the arrival only decides between backups, and never makes a backup unusable. Pure.
  */
 import type { Millis } from 'registry/model'
-import { union } from '../lists.ts'
-import { type Backup, type BackupCopy, isInFuture, momentOf } from './backup-order.ts'
+import { type Backup, type BackupCopy, isInFuture, momentOf } from 'rollcall-core/model/backups/backup-order'
+import { union } from 'rollcall-core/model/lists'
 
 interface Dated {
   at: Millis

@@ -1,11 +1,11 @@
 /** Chooses the backup from which each volume and directory is restored, whichever service has made that backup. Pure. */
 
 import type { Millis } from 'registry/model'
-import { Refusal } from '../errors.ts'
-import { union } from '../lists.ts'
+import { type Backup, describeBackup, momentOf, rankBackups, timeText } from 'rollcall-core/model/backups/backup-order'
+import type { DataIdentity } from 'rollcall-core/model/backups/snapshots'
+import { Refusal } from 'rollcall-core/model/errors'
+import { union } from 'rollcall-core/model/lists'
 import { backupsUpTo, imitates, isMisdated, namedBackup } from './backup-arrivals.ts'
-import { type Backup, describeBackup, momentOf, rankBackups, timeText } from './backup-order.ts'
-import type { DataIdentity } from './snapshots.ts'
 
 export interface WantedData {
   /** The result of `dataKeyOf`. */

@@ -1,12 +1,12 @@
 /** How far back the backups of a project reach, and how fast they grow. Pure. */
 import type { Millis } from 'registry/model'
-import type { ProjectRecord } from '../project-record.ts'
+import type { Backup, BackupCopy } from 'rollcall-core/model/backups/backup-order'
+import type { BackupAssignment } from 'rollcall-core/model/backups/backup-records'
+import { repositoryNameOf } from 'rollcall-core/model/backups/recovery-plan'
+import { arrivalOf } from 'rollcall-core/model/backups/retention'
+import type { Snapshot } from 'rollcall-core/model/backups/snapshots'
+import type { ProjectRecord } from 'rollcall-core/model/project-record'
 import { genuineCopies } from './backup-arrivals.ts'
-import type { Backup, BackupCopy } from './backup-order.ts'
-import type { BackupAssignment } from './backup-records.ts'
-import { repositoryNameOf } from './recovery-plan.ts'
-import { arrivalOf } from './retention.ts'
-import type { Snapshot } from './snapshots.ts'
 
 export interface BackupSummary {
   /** When the oldest backup arrived. */

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
+import type { Backup } from 'rollcall-core/model/backups/backup-order'
+import { backupPolicyOf, checkedDefault, meantBackupLabel } from 'rollcall-core/model/backups/backup-policy'
+import { directoryNameOf, snapshotOf, tagsOf } from 'rollcall-core/model/backups/snapshots'
 import { mentioning } from '../../../../../test/mentions.ts'
 import { parseTime } from '../../cli/commands/time-argument.ts'
 import { unsupportedKeys } from '../placement/unsupported.ts'
 import { chooseBackups } from './backup-choice.ts'
-import type { Backup } from './backup-order.ts'
-import { backupPolicyOf, checkedDefault, meantBackupLabel } from './backup-policy.ts'
-import { directoryNameOf, snapshotOf, tagsOf } from './snapshots.ts'
 
 const hour = 3_600_000
 

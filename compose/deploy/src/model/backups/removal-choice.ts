@@ -1,8 +1,8 @@
 /** Which copies of backups `docker rollcall backup rm` deletes. Pure. */
 import type { Millis } from 'registry/model'
+import type { Backup, BackupCopy } from 'rollcall-core/model/backups/backup-order'
+import { repositoryNameOf } from 'rollcall-core/model/backups/recovery-plan'
 import { genuineCopies, isMisdated, namedBackup } from './backup-arrivals.ts'
-import type { Backup, BackupCopy } from './backup-order.ts'
-import { repositoryNameOf } from './recovery-plan.ts'
 
 /** A copy must meet all conditions. */
 export interface RemovalChoice {

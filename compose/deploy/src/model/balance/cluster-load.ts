@@ -1,6 +1,6 @@
 /** How the projects with failover fill the hosts, and whether a host has room for one more. Sizes are in bytes. Pure. */
 import { freeSpaceMin } from 'registry/resources'
-import type { HostBinding } from '../placement/host-binding.ts'
+import type { HostBinding } from 'rollcall-core/model/placement/host-binding'
 
 export interface ClusterLoad {
   /** The running hosts that are not drained. */

@@ -1,9 +1,9 @@
 /** The settings that a service takes from its project, and that the record keeps for the commands without a Compose file. Pure. */
-import type { Labels } from '../docker-shapes.ts'
-import type { ComposeProject } from '../placement/compose-project.ts'
-import type { ProjectRecord, ServiceRecord } from '../project-record.ts'
-import { failoverLabel } from './failover-policy.ts'
-import { failoverBackups, settingsOf } from './project-settings.ts'
+import type { Labels } from 'rollcall-core/model/docker-shapes'
+import { failoverLabel } from 'rollcall-core/model/failover/failover-policy'
+import { failoverBackups, settingsOf } from 'rollcall-core/model/failover/project-settings'
+import type { ComposeProject } from 'rollcall-core/model/placement/compose-project'
+import type { ProjectRecord, ServiceRecord } from 'rollcall-core/model/project-record'
 import { serviceSettingsOf } from './unit-members.ts'
 
 export type ServiceDefaults = Pick<ServiceRecord, 'defaultBackup' | 'defaultFailover' | 'failoverSettings'>

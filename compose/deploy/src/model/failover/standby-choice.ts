@@ -1,12 +1,12 @@
 /** Decides whether a unit can fail over, and to which hosts. Pure. */
 
-import { union } from '../lists.ts'
+import { votersMin } from 'rollcall-core/model/failover/failover-policy'
+import { unitTitle } from 'rollcall-core/model/failover/failover-records'
+import { union } from 'rollcall-core/model/lists'
+import { drainObstacleOf } from 'rollcall-core/model/placement/drained-hosts'
+import { groupsOf } from 'rollcall-core/model/placement/groups'
+import type { PlacementInput } from 'rollcall-core/model/placement/placement-shapes'
 import { obstacleOf } from '../placement/assignment.ts'
-import { drainObstacleOf } from '../placement/drained-hosts.ts'
-import { groupsOf } from '../placement/groups.ts'
-import type { PlacementInput } from '../placement/placement-shapes.ts'
-import { votersMin } from './failover-policy.ts'
-import { unitTitle } from './failover-records.ts'
 import type { UnitDescription } from './unit-description.ts'
 import { inherentObstacles, type UnitObstacle } from './unit-obstacles.ts'
 

@@ -4,11 +4,17 @@
  */
 import type { Millis } from 'registry/model'
 import { dataUnit } from 'registry/ownership'
-import { type BackupPolicy, backupPolicyOf, durationIn } from '../backups/backup-policy.ts'
-import type { PlacementInput } from '../placement/placement-shapes.ts'
-import { asksForOwnFailover, failoverLabel, isExclusive, lossLabel, lossRange } from './failover-policy.ts'
-import { timing } from './ownership-machine.ts'
-import { type FailoverSettings, mirrorIntervalMax, settingsKey } from './project-settings.ts'
+import { type BackupPolicy, backupPolicyOf, durationIn } from 'rollcall-core/model/backups/backup-policy'
+import {
+  asksForOwnFailover,
+  failoverLabel,
+  isExclusive,
+  lossLabel,
+  lossRange,
+} from 'rollcall-core/model/failover/failover-policy'
+import { timing } from 'rollcall-core/model/failover/ownership-machine'
+import { type FailoverSettings, mirrorIntervalMax, settingsKey } from 'rollcall-core/model/failover/project-settings'
+import type { PlacementInput } from 'rollcall-core/model/placement/placement-shapes'
 import { defaultBackupOf, type ServiceDefaults } from './service-defaults.ts'
 import { dataMembersOf, hasDataIn, hasSharedDataIn } from './unit-members.ts'
 

@@ -1,16 +1,16 @@
 /** Which services `x-rollcall` gives failover, and which of them form the unit with the project's data. Pure. */
 import { dataPerHostLabel, hasJobLabel } from 'registry/container-reports'
-import type { Labels } from '../docker-shapes.ts'
-import { composeIdentity } from '../labels.ts'
-import type { ComposeProject } from '../placement/compose-project.ts'
-import { referenceTiesOf, replicaCountOf } from '../placement/groups.ts'
-import type { PlacementInput } from '../placement/placement-shapes.ts'
-import { dataMountsOf, localMountsOf, mountsOf } from '../placement/project-data.ts'
-import type { ServiceRecord } from '../project-record.ts'
-import { inStartOrder } from '../start-order.ts'
-import type { StartConditions } from './failover-plan.ts'
-import { failoverLabel } from './failover-policy.ts'
-import { settingsOf } from './project-settings.ts'
+import type { Labels } from 'rollcall-core/model/docker-shapes'
+import type { StartConditions } from 'rollcall-core/model/failover/failover-plan'
+import { failoverLabel } from 'rollcall-core/model/failover/failover-policy'
+import { settingsOf } from 'rollcall-core/model/failover/project-settings'
+import { composeIdentity } from 'rollcall-core/model/labels'
+import type { ComposeProject } from 'rollcall-core/model/placement/compose-project'
+import { referenceTiesOf, replicaCountOf } from 'rollcall-core/model/placement/groups'
+import type { PlacementInput } from 'rollcall-core/model/placement/placement-shapes'
+import { dataMountsOf, localMountsOf, mountsOf } from 'rollcall-core/model/placement/project-data'
+import type { ServiceRecord } from 'rollcall-core/model/project-record'
+import { inStartOrder } from 'rollcall-core/model/start-order'
 
 type Project = Pick<PlacementInput, 'project' | 'directory'>
 

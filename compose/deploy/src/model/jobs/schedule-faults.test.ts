@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
+import { Schedule } from 'rollcall-core/model/jobs/schedule'
+import type { ComposeService } from 'rollcall-core/model/placement/compose-project'
 import { assertMentions } from '../../../../../test/mentions.ts'
 import { matchSnapshot } from '../../../../../test/snapshot.ts'
-import type { ComposeService } from '../placement/compose-project.ts'
 import { unsupportedKeys } from '../placement/unsupported.ts'
-import { Schedule } from './schedule.ts'
 
 const faultsOf = (job: ComposeService, web: ComposeService = {}): string[] =>
   unsupportedKeys({ name: 'shop', services: { job, web } })

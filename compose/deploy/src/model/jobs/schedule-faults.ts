@@ -1,11 +1,11 @@
 /** Finds the mistakes in a Compose file that would keep a job from running on its schedule. Pure. */
 import { scheduleLabel } from 'registry/container-reports'
 import { nearestWord } from 'registry/nearest-word'
-import { messageOf } from '../errors.ts'
-import type { ComposeProject } from '../placement/compose-project.ts'
-import { replicaCountOf } from '../placement/groups.ts'
-import { hasSchedule, timezoneLabel } from './job-labels.ts'
-import { defaultTimezone, Schedule } from './schedule.ts'
+import { messageOf } from 'rollcall-core/model/errors'
+import { hasSchedule, timezoneLabel } from 'rollcall-core/model/jobs/job-labels'
+import { defaultTimezone, Schedule } from 'rollcall-core/model/jobs/schedule'
+import type { ComposeProject } from 'rollcall-core/model/placement/compose-project'
+import { replicaCountOf } from 'rollcall-core/model/placement/groups'
 
 export function scheduleFaults({ services }: ComposeProject, name: string): string[] {
   const service = services[name] ?? {}

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
-import type { ProjectRecord } from '../project-record.ts'
-import { emptyProjectRecord } from '../project-record.ts'
+import type { MovedContainer, MovedItem, MoveRecord } from 'rollcall-core/model/moves/move-record'
+import type { Outcome } from 'rollcall-core/model/moves/steps'
+import type { ProjectRecord } from 'rollcall-core/model/project-record'
+import { emptyProjectRecord } from 'rollcall-core/model/project-record'
 import { concludeIn } from './concluded-record.ts'
-import type { MovedContainer, MovedItem, MoveRecord } from './move-record.ts'
-import type { Outcome } from './steps.ts'
 
 /** `db` moves with `./data`, which stays in place in an adopted directory. `backup` and `report` have no containers. */
 function concluded(outcome: Outcome, dataModes?: ProjectRecord['dataModes']): ProjectRecord {

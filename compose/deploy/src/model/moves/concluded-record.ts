@@ -1,11 +1,11 @@
 /** Writes the outcome of a move into the project's record. */
 
-import { union } from '../lists.ts'
-import { projectPathsOn, serviceRecordIn } from '../observed-record.ts'
-import { contains } from '../placement/project-data.ts'
-import type { ProjectRecord, VolumeRecord } from '../project-record.ts'
-import type { MoveRecord } from './move-record.ts'
-import type { Outcome } from './steps.ts'
+import { union } from 'rollcall-core/model/lists'
+import type { MoveRecord } from 'rollcall-core/model/moves/move-record'
+import type { Outcome } from 'rollcall-core/model/moves/steps'
+import { projectPathsOn, serviceRecordIn } from 'rollcall-core/model/observed-record'
+import { contains } from 'rollcall-core/model/placement/project-data'
+import type { ProjectRecord, VolumeRecord } from 'rollcall-core/model/project-record'
 
 export function concludeIn(record: ProjectRecord, move: MoveRecord, outcome: Outcome): void {
   const { source, target, containers, items } = move

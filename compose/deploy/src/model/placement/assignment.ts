@@ -1,12 +1,12 @@
 /** Chooses a host for each container among the candidates of its group. Pure. */
-import { listOf, union } from '../lists.ts'
+import { listOf, union } from 'rollcall-core/model/lists'
+import { candidatesOf, causesOf, type Obstacle, previousHostsOf } from 'rollcall-core/model/placement/candidates'
+import { anchorOf, drainObstacleOf, isDrained, usesHardware } from 'rollcall-core/model/placement/drained-hosts'
+import { type Group, replicaCountOf } from 'rollcall-core/model/placement/groups'
+import type { Anchor, Placement, PlacementInput, ReplicaHosts } from 'rollcall-core/model/placement/placement-shapes'
+import { clashOf, fixedPortsOf, type PublishedPort } from 'rollcall-core/model/placement/ports'
+import { networksOf } from 'rollcall-core/model/placement/project-networks'
 import { isHeldByTraefik, traefikPortRemedy } from '../sites/traefik-ports.ts'
-import { candidatesOf, causesOf, type Obstacle, previousHostsOf } from './candidates.ts'
-import { anchorOf, drainObstacleOf, isDrained, usesHardware } from './drained-hosts.ts'
-import { type Group, replicaCountOf } from './groups.ts'
-import type { Anchor, Placement, PlacementInput, ReplicaHosts } from './placement-shapes.ts'
-import { clashOf, fixedPortsOf, type PublishedPort } from './ports.ts'
-import { networksOf } from './project-networks.ts'
 
 interface Assignment extends Omit<Placement, 'warnings'> {
   /** A warning for each service that leaves a host. */

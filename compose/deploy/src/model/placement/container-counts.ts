@@ -1,9 +1,10 @@
 /** Which containers Compose will create for each service. Both functions change the project's model. Pure. */
-import { setReplicaCount } from '../requested-project.ts'
-import type { ComposeProject } from './compose-project.ts'
-import { replicaCountOf } from './groups.ts'
-import type { PlacementInput } from './placement-shapes.ts'
-import { requirementsOf } from './requirements.ts'
+
+import type { ComposeProject } from 'rollcall-core/model/placement/compose-project'
+import { replicaCountOf } from 'rollcall-core/model/placement/groups'
+import type { PlacementInput } from 'rollcall-core/model/placement/placement-shapes'
+import { requirementsOf } from 'rollcall-core/model/placement/requirements'
+import { setReplicaCount } from 'rollcall-core/model/requested-project'
 
 /**
  * `deploy.mode: global` means one container on each matching host. Compose ignores the key, so the plugin must tell Compose the count.

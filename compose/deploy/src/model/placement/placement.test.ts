@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict'
 import * as fc from 'fast-check'
+import type { ComposeNetwork, ComposeService } from 'rollcall-core/model/placement/compose-project'
+import type { HostFacts, Placement, PlacementInput } from 'rollcall-core/model/placement/placement-shapes'
 import { byEffort } from '../../../../../test/effort.ts'
 import { assertMentions } from '../../../../../test/mentions.ts'
 import { matchSnapshot } from '../../../../../test/snapshot.ts'
-import type { ComposeNetwork, ComposeService } from './compose-project.ts'
 import { countGlobalServices, predictContainerNumbers } from './container-counts.ts'
 import { placeProject } from './placement.ts'
-import type { HostFacts, Placement, PlacementInput } from './placement-shapes.ts'
 
 type Services = Record<string, ComposeService>
 type Setting = Partial<PlacementInput> & { facts?: Record<string, Partial<HostFacts>>; network?: ComposeNetwork }

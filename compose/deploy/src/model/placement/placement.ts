@@ -1,10 +1,11 @@
 /** Decides on which host each container of a project runs. Pure. */
+
+import { followingPortConflicts, nonForwardingHostWarnings } from 'rollcall-core/model/placement/following-ports'
+import { groupsOf } from 'rollcall-core/model/placement/groups'
+import type { Placement, PlacementInput } from 'rollcall-core/model/placement/placement-shapes'
+import { networksOf } from 'rollcall-core/model/placement/project-networks'
 import { displacementWarnings } from '../sites/traefik-ports.ts'
 import { assignHosts } from './assignment.ts'
-import { followingPortConflicts, nonForwardingHostWarnings } from './following-ports.ts'
-import { groupsOf } from './groups.ts'
-import type { Placement, PlacementInput } from './placement-shapes.ts'
-import { networksOf } from './project-networks.ts'
 import { warningsOf } from './warnings.ts'
 
 /** A service stays on an unreachable host if it ran there or has data there; the caller decides whether the command can continue. */

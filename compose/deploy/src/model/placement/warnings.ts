@@ -1,12 +1,12 @@
 /** What a valid placement does differently from what the user may expect. Pure. */
 
-import { listOf } from '../lists.ts'
-import { isRoleConstraint } from './constraints.ts'
-import { type Group, replicaCountOf } from './groups.ts'
-import type { Placement, PlacementInput } from './placement-shapes.ts'
-import { networksOf } from './project-networks.ts'
-import { architecturesOf, labelledHostsOf } from './requirements.ts'
-import { describeData, readOnlyAdvice } from './wording.ts'
+import { listOf } from 'rollcall-core/model/lists'
+import { isRoleConstraint } from 'rollcall-core/model/placement/constraints'
+import { type Group, replicaCountOf } from 'rollcall-core/model/placement/groups'
+import type { Placement, PlacementInput } from 'rollcall-core/model/placement/placement-shapes'
+import { networksOf } from 'rollcall-core/model/placement/project-networks'
+import { architecturesOf, labelledHostsOf } from 'rollcall-core/model/placement/requirements'
+import { describeData, readOnlyAdvice } from 'rollcall-core/model/placement/wording'
 
 export function warningsOf(input: PlacementInput, groups: readonly Group[], placed: Placement['services']): string[] {
   const { project, hosts } = input

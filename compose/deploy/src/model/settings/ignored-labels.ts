@@ -1,9 +1,9 @@
 /** Finds the labels that are meant for Rollcall, but that Rollcall does not know, or does not read in their place. Pure. */
 import { scheduleLabel } from 'registry/container-reports'
 import { nearestWord } from 'registry/nearest-word'
-import { settingKeys, settingsKey } from '../failover/project-settings.ts'
-import { hasSchedule } from '../jobs/job-labels.ts'
-import type { ComposeProject } from '../placement/compose-project.ts'
+import { settingKeys, settingsKey } from 'rollcall-core/model/failover/project-settings'
+import { hasSchedule } from 'rollcall-core/model/jobs/job-labels'
+import type { ComposeProject } from 'rollcall-core/model/placement/compose-project'
 import { isRefusedLabel, isRefusedOutsideService } from '../placement/unsupported.ts'
 import { isOwnLabel, serviceLabels } from './known-labels.ts'
 

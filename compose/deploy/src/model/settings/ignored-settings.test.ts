@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
+import type { ComposeProject, ComposeService } from 'rollcall-core/model/placement/compose-project'
 import { assertMentions } from '../../../../../test/mentions.ts'
 import { matchSnapshot } from '../../../../../test/snapshot.ts'
-import type { ComposeProject, ComposeService } from '../placement/compose-project.ts'
 import { unsupportedKeys } from '../placement/unsupported.ts'
 import { ignoredSettingWarnings } from './ignored-settings.ts'
 import { serviceLabels } from './known-labels.ts'

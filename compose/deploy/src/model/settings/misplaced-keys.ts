@@ -1,8 +1,8 @@
 /** Finds the `x-rollcall` keys in the Compose files that do not reach Rollcall. Compose's resolved project lacks these keys. Pure. */
 import { isDeepStrictEqual } from 'node:util'
-import { settingKeys, settingsKey, settingsKeySpellings } from '../failover/project-settings.ts'
-import { listOf, union } from '../lists.ts'
-import type { ComposeProject } from '../placement/compose-project.ts'
+import { settingKeys, settingsKey, settingsKeySpellings } from 'rollcall-core/model/failover/project-settings'
+import { listOf, union } from 'rollcall-core/model/lists'
+import type { ComposeProject } from 'rollcall-core/model/placement/compose-project'
 import { serviceLabels } from './known-labels.ts'
 
 /** One YAML document, as the user has written it. */

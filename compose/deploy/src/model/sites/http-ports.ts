@@ -1,7 +1,7 @@
 /** The ports of a service's containers, and the port that most likely serves the service's pages. Pure. */
 import { isOfOtherProtocol } from 'registrator/known-ports'
-import { union } from '../lists.ts'
-import type { ComposeService } from '../placement/compose-project.ts'
+import { union } from 'rollcall-core/model/lists'
+import type { ComposeService } from 'rollcall-core/model/placement/compose-project'
 import { programOf } from './service-roles.ts'
 
 /** The TCP ports that the image of each service exposes. Lacks a service whose image is unknown. */

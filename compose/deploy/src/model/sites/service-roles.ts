@@ -1,5 +1,5 @@
 /** Guesses the role of a service from the names of its image and of the service. Only advice may depend on the guess. Pure. */
-import type { ComposeService } from '../placement/compose-project.ts'
+import type { ComposeService } from 'rollcall-core/model/placement/compose-project'
 
 export type ServiceRole =
   /** A Traefik of the project. Rollcall's Traefik reads the same labels, and so replaces that service. */

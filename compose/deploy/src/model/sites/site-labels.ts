@@ -1,8 +1,8 @@
 /** Reads the labels for Traefik, which ignores the case of their keys. Pure. */
 import { typedTruth } from 'registry/typed-values'
-import type { Labels } from '../docker-shapes.ts'
-import { union } from '../lists.ts'
-import type { ComposeService } from '../placement/compose-project.ts'
+import type { Labels } from 'rollcall-core/model/docker-shapes'
+import { union } from 'rollcall-core/model/lists'
+import type { ComposeService } from 'rollcall-core/model/placement/compose-project'
 
 const valueIn = (labels: Labels, key: string): string | undefined =>
   Object.entries(labels).find(([each]) => each.toLowerCase() === key.toLowerCase())?.[1]

@@ -1,11 +1,11 @@
 /** The wording of the advice. `test/slow/site-override.test.ts` gives the printed lines to Compose. */
 import assert from 'node:assert/strict'
 import { proxyContainer } from 'registry/entry-point'
+import type { ComposeService } from 'rollcall-core/model/placement/compose-project'
+import type { HostFacts, PlacementInput } from 'rollcall-core/model/placement/placement-shapes'
 import { assertMentions } from '../../../../../test/mentions.ts'
 import { matchSnapshot } from '../../../../../test/snapshot.ts'
-import type { ComposeService } from '../placement/compose-project.ts'
 import { placeProject } from '../placement/placement.ts'
-import type { HostFacts, PlacementInput } from '../placement/placement-shapes.ts'
 import { type OverrideFile, siteOverrideAdvice } from './site-override.ts'
 import { sitePortWarnings } from './site-port-warnings.ts'
 

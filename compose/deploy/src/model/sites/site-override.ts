@@ -1,6 +1,6 @@
 /** The override file that gives a project its first site, with the instructions for the user. Pure. */
-import type { Labels } from '../docker-shapes.ts'
-import type { ComposeService } from '../placement/compose-project.ts'
+import type { Labels } from 'rollcall-core/model/docker-shapes'
+import type { ComposeService } from 'rollcall-core/model/placement/compose-project'
 import { isTlsPort } from './http-ports.ts'
 import { portLabelOf, siteTargetsOf, traefikNamesIn } from './site-labels.ts'
 import { ownProxyNotes } from './traefik-ports.ts'

@@ -3,8 +3,8 @@
  * or publishes. Without a label for the port, Traefik gets the lowest of these ports. Pure.
  */
 import { typedTruth } from 'registry/typed-values'
-import { listOf, union } from '../lists.ts'
-import type { ComposeService } from '../placement/compose-project.ts'
+import { listOf, union } from 'rollcall-core/model/lists'
+import type { ComposeService } from 'rollcall-core/model/placement/compose-project'
 import { exposedPortsOf, likelyHttpPort, publishedTargetsOf } from './http-ports.ts'
 import { portLabelOf, type SiteTarget, siteTargetsOf } from './site-labels.ts'
 

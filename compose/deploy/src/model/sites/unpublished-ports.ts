@@ -1,8 +1,8 @@
 /** The keys of an override file that leave ports to Traefik, and keep a service's other published ports. Pure. */
-import type { ComposeService } from '../placement/compose-project.ts'
-import { isFollowing } from '../placement/following-ports.ts'
-import type { PlacementInput } from '../placement/placement-shapes.ts'
-import { networksOf } from '../placement/project-networks.ts'
+import type { ComposeService } from 'rollcall-core/model/placement/compose-project'
+import { isFollowing } from 'rollcall-core/model/placement/following-ports'
+import type { PlacementInput } from 'rollcall-core/model/placement/placement-shapes'
+import { networksOf } from 'rollcall-core/model/placement/project-networks'
 import { exposedPortsOf } from './http-ports.ts'
 
 type PortEntry = NonNullable<ComposeService['ports']>[number]

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import type { ComposeService } from '../placement/compose-project.ts'
+import type { ComposeService } from 'rollcall-core/model/placement/compose-project'
 import type { ImagePorts } from './http-ports.ts'
 import { likelyWebService } from './web-service.ts'
 

@@ -1,7 +1,8 @@
 /** Guesses which service of a project, and which of its ports, visitors should reach. Pure. */
+
+import type { ComposeProject, ComposeService } from 'rollcall-core/model/placement/compose-project'
+import { replicaCountOf } from 'rollcall-core/model/placement/groups'
 import { isJobIn } from '../failover/unit-members.ts'
-import type { ComposeProject, ComposeService } from '../placement/compose-project.ts'
-import { replicaCountOf } from '../placement/groups.ts'
 import { type ImagePorts, isTlsPort, likelyHttpPort, publishedTargetsOf, targetOfPort80 } from './http-ports.ts'
 import { roleOf, type ServiceRole } from './service-roles.ts'
 import { siteTargetsOf, traefikNamesIn } from './site-labels.ts'

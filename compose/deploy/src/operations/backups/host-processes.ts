@@ -1,7 +1,7 @@
 /** Tells whether a host's recovery process is up to date, without starting a helper. */
 import { hash } from 'node:crypto'
 import { recoveryService } from 'registry/backup-reports'
-import type { Host } from '../../engine/hosts.ts'
+import type { Host } from 'rollcall-core/engine/hosts'
 import type { ProjectState } from '../projects/project-state.ts'
 
 /** @param inputs everything from which a host's plan follows */

@@ -4,34 +4,34 @@
  */
 
 import { replacedKey } from 'registry/replaced-containers'
-import type { Host } from '../../engine/hosts.ts'
-import { restoredWith } from '../../model/backups/backed-up-containers.ts'
-import { backupPolicyOf } from '../../model/backups/backup-policy.ts'
-import type { BackupAssignment } from '../../model/backups/backup-records.ts'
+import type { Host } from 'rollcall-core/engine/hosts'
+import { restoredWith } from 'rollcall-core/model/backups/backed-up-containers'
+import { backupPolicyOf } from 'rollcall-core/model/backups/backup-policy'
+import type { BackupAssignment } from 'rollcall-core/model/backups/backup-records'
 import {
   type HeldBackup,
   type RecoveryPlan,
   readableTargets,
   repositoryNameOf,
-} from '../../model/backups/recovery-plan.ts'
+} from 'rollcall-core/model/backups/recovery-plan'
+import { messageOf, Refusal } from 'rollcall-core/model/errors'
+import { failoverBackups, settingsKey } from 'rollcall-core/model/failover/project-settings'
+import { union } from 'rollcall-core/model/lists'
+import type { HostContainer } from 'rollcall-core/model/observed-record'
+import { dataModesOn, highestEpochOf } from 'rollcall-core/model/project-record'
+import { inRegistry } from 'rollcall-core/store/in-registry'
 import type { Completed } from '../../model/completed-step.ts'
-import { messageOf, Refusal } from '../../model/errors.ts'
-import { failoverBackups, settingsKey } from '../../model/failover/project-settings.ts'
 import {
   hasRecordedMirrorDefault,
   leavesBackupsToFailover,
   serviceDefaultsOf,
 } from '../../model/failover/service-defaults.ts'
-import { union } from '../../model/lists.ts'
-import type { HostContainer } from '../../model/observed-record.ts'
-import { dataModesOn, highestEpochOf } from '../../model/project-record.ts'
 import { changeSettings, readSettings, settingsVersion } from '../../resources/backups/backup-settings.ts'
 import { imagesLabel, namedUsesOf, withVersion } from '../../resources/images/image-uses.ts'
 import { keptNameOf } from '../../resources/images/kept-images.ts'
 import { tag } from '../../resources/images/transfers.ts'
 import { digestsOf } from '../../resources/images/versions.ts'
 import type { Resources } from '../../resources/resources.ts'
-import { inRegistry } from '../../store/in-registry.ts'
 import type { Standbys } from '../failover/project-failover.ts'
 import type { ProjectModel } from '../projects/project-planner.ts'
 import { containersOf } from '../projects/project-state.ts'

@@ -1,11 +1,11 @@
 /** Prepares `rollback --with-data` before the first change of an `up`: makes a backup if an image changes, and records the hosts' counters. */
 
-import type { Host } from '../../engine/hosts.ts'
-import type { UpdateMark } from '../../model/backups/backup-records.ts'
-import { messageOf } from '../../model/errors.ts'
-import { replicaCountOf } from '../../model/placement/groups.ts'
-import { highestEpochOf } from '../../model/project-record.ts'
-import { isJob, keptRevisionsMax, type Revision } from '../../model/revision.ts'
+import type { Host } from 'rollcall-core/engine/hosts'
+import type { UpdateMark } from 'rollcall-core/model/backups/backup-records'
+import { messageOf } from 'rollcall-core/model/errors'
+import { replicaCountOf } from 'rollcall-core/model/placement/groups'
+import { highestEpochOf } from 'rollcall-core/model/project-record'
+import { isJob, keptRevisionsMax, type Revision } from 'rollcall-core/model/revision'
 import { imagesOfService } from '../../resources/images/project-images.ts'
 import { chooseVersion } from '../../resources/images/version-choice.ts'
 import { isSameVersion } from '../../resources/images/versions.ts'

@@ -1,8 +1,8 @@
 /** The cleanup that `x-rollcall: {prune-images: true}` asks for. */
-import { during } from '../../engine/activities.ts'
-import { messageOf } from '../../model/errors.ts'
-import { settingsOf } from '../../model/failover/project-settings.ts'
-import type { ComposeProject } from '../../model/placement/compose-project.ts'
+import { during } from 'rollcall-core/engine/activities'
+import { messageOf } from 'rollcall-core/model/errors'
+import { settingsOf } from 'rollcall-core/model/failover/project-settings'
+import type { ComposeProject } from 'rollcall-core/model/placement/compose-project'
 import { imagesOfService } from '../../resources/images/project-images.ts'
 import type { Resources } from '../../resources/resources.ts'
 import type { LockedProject } from '../projects/locked-project.ts'

@@ -1,8 +1,8 @@
 /** Finds and removes the images that Rollcall has brought for a project, and that nothing needs any more. docs/reference/cleanup.md has the rules. */
-import type { Host } from '../../engine/hosts.ts'
-import type { Backup } from '../../model/backups/backup-order.ts'
-import { Refusal } from '../../model/errors.ts'
-import { union } from '../../model/lists.ts'
+import type { Host } from 'rollcall-core/engine/hosts'
+import type { Backup } from 'rollcall-core/model/backups/backup-order'
+import { Refusal } from 'rollcall-core/model/errors'
+import { union } from 'rollcall-core/model/lists'
 import { listBackups } from '../../resources/backups/backup-list.ts'
 import { isKeptName, keptHashOf } from '../../resources/images/kept-images.ts'
 import { entryOf, type HostImage, type ImageFacts, isBrought } from '../../resources/images/version-choice.ts'

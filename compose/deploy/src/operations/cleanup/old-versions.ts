@@ -2,7 +2,7 @@
  * Finds the former versions of an image name that Rollcall has brought to a host. The tags of the revisions cover only the hosts that have
  * run a version, so nothing else removes the versions on the host that builds, or the last version on a host that a service has left.
  */
-import type { Host } from '../../engine/hosts.ts'
+import type { Host } from 'rollcall-core/engine/hosts'
 import { parseImageName } from '../../resources/images/image-name.ts'
 import { findImage } from '../../resources/images/image-uses.ts'
 import { entryOf, type HostImage, isBrought } from '../../resources/images/version-choice.ts'

@@ -4,13 +4,13 @@
  * record: a restore, a takeover and `down --volumes` all replace or remove the successor.
  */
 import type { Millis } from 'registry/model'
-import type { Host } from '../../engine/hosts.ts'
-import { mayHoldData } from '../../model/data-kinds.ts'
-import { modeOfMount } from '../../model/data-modes.ts'
-import { composeIdentity, projectLabel } from '../../model/labels.ts'
-import { timeOfOldCopy } from '../../model/moves/move-paths.ts'
-import { type CopiedData, type DataPlace, dataModesOn } from '../../model/project-record.ts'
-import type { Leftover } from '../../recovery/cleanup/leftovers.ts'
+import type { Host } from 'rollcall-core/engine/hosts'
+import { mayHoldData } from 'rollcall-core/model/data-kinds'
+import { modeOfMount } from 'rollcall-core/model/data-modes'
+import { composeIdentity, projectLabel } from 'rollcall-core/model/labels'
+import { timeOfOldCopy } from 'rollcall-core/model/moves/move-paths'
+import { type CopiedData, type DataPlace, dataModesOn } from 'rollcall-core/model/project-record'
+import type { Leftover } from 'rollcall-recovery/cleanup/leftovers'
 import type { LockedProject } from '../projects/locked-project.ts'
 
 /** The data of some services on one host, by the container's name and the mount's target. */

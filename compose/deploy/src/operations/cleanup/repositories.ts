@@ -1,9 +1,9 @@
 /** Which repositories of a project without containers `prune` may delete. */
 import { posix } from 'node:path'
-import type { Host } from '../../engine/hosts.ts'
-import { type DataSet, repositoriesDirectory, repositoryNameOf } from '../../model/backups/recovery-plan.ts'
-import { type KeepReason, keepReasonOf, type RemovalFacts } from '../../model/backups/removed-backups.ts'
-import { HostUnreachable, messageOf } from '../../model/errors.ts'
+import type { Host } from 'rollcall-core/engine/hosts'
+import { type DataSet, repositoriesDirectory, repositoryNameOf } from 'rollcall-core/model/backups/recovery-plan'
+import { type KeepReason, keepReasonOf, type RemovalFacts } from 'rollcall-core/model/backups/removed-backups'
+import { HostUnreachable, messageOf } from 'rollcall-core/model/errors'
 import { readSettings, settingsVersion } from '../../resources/backups/backup-settings.ts'
 import type { Resources } from '../../resources/resources.ts'
 import type { LockedProject } from '../projects/locked-project.ts'

@@ -2,10 +2,10 @@
 import { randomBytes } from 'node:crypto'
 import { addressLabels } from 'registrator/address-claims'
 import { generationLabel, generationOf } from 'registry/replacements'
-import type { Host } from '../../engine/hosts.ts'
-import { type BackupJob, repositoryNameOf } from '../../model/backups/recovery-plan.ts'
-import type { ContainerRequest } from '../../model/docker-shapes.ts'
-import { messageOf, Refusal } from '../../model/errors.ts'
+import type { Host } from 'rollcall-core/engine/hosts'
+import { type BackupJob, repositoryNameOf } from 'rollcall-core/model/backups/recovery-plan'
+import type { ContainerRequest } from 'rollcall-core/model/docker-shapes'
+import { messageOf, Refusal } from 'rollcall-core/model/errors'
 import {
   addPermit,
   type FailoverPlan,
@@ -14,16 +14,16 @@ import {
   type PlannedContainer,
   planFormat,
   type ReadOnlyPath,
-} from '../../model/failover/failover-plan.ts'
-import { unitLabel } from '../../model/failover/failover-policy.ts'
-import { readOnlyPathsOf } from '../../model/failover/start-requirements.ts'
+} from 'rollcall-core/model/failover/failover-plan'
+import { unitLabel } from 'rollcall-core/model/failover/failover-policy'
+import { readOnlyPathsOf } from 'rollcall-core/model/failover/start-requirements'
+import { union } from 'rollcall-core/model/lists'
+import { dataModesOn } from 'rollcall-core/model/project-record'
+import { requestedMounts } from 'rollcall-core/model/requested-project'
+import type { ContainerSpecification, KeptMount } from 'rollcall-core/model/revision'
+import { isJob } from 'rollcall-core/model/revision'
+import { isSharedPath } from 'rollcall-core/model/shared-data'
 import { hostnameToKeep, keepHostname } from '../../model/hostnames.ts'
-import { union } from '../../model/lists.ts'
-import { dataModesOn } from '../../model/project-record.ts'
-import { requestedMounts } from '../../model/requested-project.ts'
-import type { ContainerSpecification, KeptMount } from '../../model/revision.ts'
-import { isJob } from '../../model/revision.ts'
-import { isSharedPath } from '../../model/shared-data.ts'
 import { keptNameOf } from '../../resources/images/kept-images.ts'
 import type { Resources } from '../../resources/resources.ts'
 import { requestFor } from '../../resources/volumes/volumes.ts'

@@ -1,11 +1,11 @@
 /** Gives units another standby. A unit is unprotected from the change until its new standby has the data. */
 import type { Millis } from 'registry/model'
 import { awaitsFirstData, currentBacklog, currentMirror, fewHostsReason, stoppedReason } from 'registry/ownership'
-import { messageOf, Refusal } from '../../model/errors.ts'
-import { unitTitle } from '../../model/failover/failover-records.ts'
+import { messageOf, Refusal } from 'rollcall-core/model/errors'
+import { unitTitle } from 'rollcall-core/model/failover/failover-records'
+import { inRegistry } from 'rollcall-core/store/in-registry'
+import { readOwnership } from 'rollcall-core/store/ownership-records'
 import type { Resources } from '../../resources/resources.ts'
-import { inRegistry } from '../../store/in-registry.ts'
-import { readOwnership } from '../../store/ownership-records.ts'
 import { beginDeployment } from '../projects/deployment.ts'
 
 /** The host for each unit, by the name of the unit. */

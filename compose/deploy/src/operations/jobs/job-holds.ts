@@ -2,8 +2,8 @@
 import { randomUUID } from 'node:crypto'
 import type { Millis } from 'registry/model'
 import { jobHoldsPrefix } from 'registry/scheduled-jobs'
+import { inRegistry } from 'rollcall-core/store/in-registry'
 import type { Cluster } from '../../engine/cluster.ts'
-import { inRegistry } from '../../store/in-registry.ts'
 
 const sessionTtl: Millis = 30_000
 const renewalInterval: Millis = 3000

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { posix } from 'node:path'
+import type { Place } from 'rollcall-recovery/moves/survey'
 import { assertMentions } from '../../../../../test/mentions.ts'
 import { matchSnapshot } from '../../../../../test/snapshot.ts'
-import type { Place } from '../../helper/moves/survey.ts'
 import { planData, type SurveyedMount, spaceConflicts } from './data-plan.ts'
 
 const place = (path: string, facts: Partial<Place> = {}): Place => ({

@@ -5,11 +5,11 @@
 
 import { createHash } from 'node:crypto'
 import { posix } from 'node:path'
-import type { Host } from '../../engine/hosts.ts'
-import { Refusal } from '../../model/errors.ts'
-import { projectsDirectory } from '../../model/host-paths.ts'
-import { composeIdentity, mountsInLabels, mountsLabel } from '../../model/labels.ts'
-import type { ProjectMount } from '../../model/placement/project-data.ts'
+import type { Host } from 'rollcall-core/engine/hosts'
+import { Refusal } from 'rollcall-core/model/errors'
+import { projectsDirectory } from 'rollcall-core/model/host-paths'
+import { composeIdentity, mountsInLabels, mountsLabel } from 'rollcall-core/model/labels'
+import type { ProjectMount } from 'rollcall-core/model/placement/project-data'
 import type { Resources } from '../../resources/resources.ts'
 import type { ProjectState } from './project-state.ts'
 

@@ -4,13 +4,13 @@
  */
 
 import { posix } from 'node:path'
-import { pathOnHost } from '../../model/host-paths.ts'
-import { composeIdentity, mountsInLabels } from '../../model/labels.ts'
-import { listOf } from '../../model/lists.ts'
-import type { Placement } from '../../model/placement/placement-shapes.ts'
-import { contains, type Mount, mountsOf } from '../../model/placement/project-data.ts'
-import { describeData } from '../../model/placement/wording.ts'
-import type { ProjectRecord, ServiceRecord, VolumeRecord } from '../../model/project-record.ts'
+import { pathOnHost } from 'rollcall-core/model/host-paths'
+import { composeIdentity, mountsInLabels } from 'rollcall-core/model/labels'
+import { listOf } from 'rollcall-core/model/lists'
+import type { Placement } from 'rollcall-core/model/placement/placement-shapes'
+import { contains, type Mount, mountsOf } from 'rollcall-core/model/placement/project-data'
+import { describeData } from 'rollcall-core/model/placement/wording'
+import type { ProjectRecord, ServiceRecord, VolumeRecord } from 'rollcall-core/model/project-record'
 import type { ProjectModel } from './project-planner.ts'
 import type { ProjectState } from './project-state.ts'
 

@@ -1,10 +1,10 @@
 /** Finds the files of a read-only mount that is too large for a revision. Changes nothing. */
 import { posix } from 'node:path'
-import type { Host } from '../../engine/hosts.ts'
-import { HostUnreachable, Refusal } from '../../model/errors.ts'
-import { pathOnHost } from '../../model/host-paths.ts'
-import { composeIdentity, mountsInLabels } from '../../model/labels.ts'
-import { contains, type ProjectMount } from '../../model/placement/project-data.ts'
+import type { Host } from 'rollcall-core/engine/hosts'
+import { HostUnreachable, Refusal } from 'rollcall-core/model/errors'
+import { pathOnHost } from 'rollcall-core/model/host-paths'
+import { composeIdentity, mountsInLabels } from 'rollcall-core/model/labels'
+import { contains, type ProjectMount } from 'rollcall-core/model/placement/project-data'
 import type { Resources } from '../../resources/resources.ts'
 import type { ProjectState } from './project-state.ts'
 

@@ -1,8 +1,8 @@
 /** Compares a project's containers before and after a command, for its history. Pure. */
 import type { ImagePlacementShape, ServiceChangeShape } from 'registry/deployments'
 import { splitPhase } from 'registry/replacements'
-import { composeIdentity } from '../../model/labels.ts'
-import { union } from '../../model/lists.ts'
+import { composeIdentity } from 'rollcall-core/model/labels'
+import { union } from 'rollcall-core/model/lists'
 import type { ProjectState } from './project-state.ts'
 
 /** A container, or without `id` the attempt to create a container. */

@@ -14,7 +14,7 @@ import {
   parseDeployment,
   shownReason,
 } from 'registry/deployments'
-import { messageOf } from '../../model/errors.ts'
+import { messageOf } from 'rollcall-core/model/errors'
 import type { Resources } from '../../resources/resources.ts'
 import { repeatingOnce } from '../../store/records.ts'
 import { userName } from '../../store/user-name.ts'

@@ -2,10 +2,10 @@
  * Decides when the modes of `x-rollcall.data` reach the project's record, from which the hosts get them. A mode that copies more applies at
  * once. A mode that copies less waits until a service of the mount is deployed, because the old containers may still need the data. Pure.
  */
-import { type DataMode, type DataModes, dataModesAt, modeOfMount } from '../../model/data-modes.ts'
+import { type DataMode, type DataModes, dataModesAt, modeOfMount } from 'rollcall-core/model/data-modes'
+import { type DeclaredMount, declaredMountsOf, modeOfDeclared } from 'rollcall-core/model/declared-mounts'
+import { composeIdentity } from 'rollcall-core/model/labels'
 import { dataSettingsOf } from '../../model/data-settings.ts'
-import { type DeclaredMount, declaredMountsOf, modeOfDeclared } from '../../model/declared-mounts.ts'
-import { composeIdentity } from '../../model/labels.ts'
 import type { ProjectModel } from './project-planner.ts'
 import type { ProjectState } from './project-state.ts'
 

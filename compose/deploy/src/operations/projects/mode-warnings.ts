@@ -1,14 +1,13 @@
-import type { DataMode } from '../../model/data-modes.ts'
-import { dataSettingsOf } from '../../model/data-settings.ts'
+import type { DataMode } from 'rollcall-core/model/data-modes'
 import {
   type DeclaredMount,
   declaredMountsOf,
   describeMount,
   isWritten,
   modeOfDeclared,
-} from '../../model/declared-mounts.ts'
-import { union } from '../../model/lists.ts'
-import { listOf } from '../../model/lists.ts'
+} from 'rollcall-core/model/declared-mounts'
+import { listOf, union } from 'rollcall-core/model/lists'
+import { dataSettingsOf } from '../../model/data-settings.ts'
 import type { ModeChange } from './mode-changes.ts'
 import type { ProjectModel } from './project-planner.ts'
 

@@ -4,12 +4,12 @@
  */
 import { hash } from 'node:crypto'
 import { parseOwnership } from 'registry/ownership'
-import type { ContainerSummary } from '../../model/docker-shapes.ts'
-import { isJobTemplate } from '../../model/jobs/job-labels.ts'
-import { composeIdentity } from '../../model/labels.ts'
-import type { HostContainer } from '../../model/observed-record.ts'
-import type { ComposeService } from '../../model/placement/compose-project.ts'
-import { replicaCountOf } from '../../model/placement/groups.ts'
+import type { ContainerSummary } from 'rollcall-core/model/docker-shapes'
+import { isJobTemplate } from 'rollcall-core/model/jobs/job-labels'
+import { composeIdentity } from 'rollcall-core/model/labels'
+import type { HostContainer } from 'rollcall-core/model/observed-record'
+import type { ComposeService } from 'rollcall-core/model/placement/compose-project'
+import { replicaCountOf } from 'rollcall-core/model/placement/groups'
 import type { ProjectSnapshot, UpRequest } from '../../model/up-inputs.ts'
 
 /** Hashes of the result of an `up`. Never publish them, because they allow guessing the project's secrets. */

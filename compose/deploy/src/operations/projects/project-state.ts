@@ -1,11 +1,11 @@
 /** A project's containers and record, as one command sees them. */
 
+import type { ContainerSummary } from 'rollcall-core/model/docker-shapes'
+import { hidePermit } from 'rollcall-core/model/failover/failover-plan'
+import { composeIdentity } from 'rollcall-core/model/labels'
+import { type HostContainer, observedRecord } from 'rollcall-core/model/observed-record'
+import type { ProjectRecord } from 'rollcall-core/model/project-record'
 import type { Located } from '../../engine/inventory.ts'
-import type { ContainerSummary } from '../../model/docker-shapes.ts'
-import { hidePermit } from '../../model/failover/failover-plan.ts'
-import { composeIdentity } from '../../model/labels.ts'
-import { type HostContainer, observedRecord } from '../../model/observed-record.ts'
-import type { ProjectRecord } from '../../model/project-record.ts'
 import type { Resources } from '../../resources/resources.ts'
 
 export interface ProjectState {

@@ -1,6 +1,6 @@
 /** Writes the modes of `x-rollcall.data` into the project's record, and says once what a change means for existing data. */
-import { type DataMode, leavesOutFiles } from '../../model/data-modes.ts'
-import { describeMount } from '../../model/declared-mounts.ts'
+import { type DataMode, leavesOutFiles } from 'rollcall-core/model/data-modes'
+import { describeMount } from 'rollcall-core/model/declared-mounts'
 import type { Resources } from '../../resources/resources.ts'
 import type { LockedProject } from './locked-project.ts'
 import { type DeploymentProgress, type ModeChange, modeChanges, modesAfter } from './mode-changes.ts'

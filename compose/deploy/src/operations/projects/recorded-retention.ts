@@ -3,11 +3,11 @@
  * changes the value, so a rollback, a restore and a move keep it.
  */
 import type { Millis } from 'registry/model'
-import { backupPolicyOf } from '../../model/backups/backup-policy.ts'
-import { keepForText } from '../../model/backups/keep-backups.ts'
-import { defaultKeepFor } from '../../model/backups/retention.ts'
-import { settingsKey, settingsOf } from '../../model/failover/project-settings.ts'
-import { highestEpochOf, type ProjectRecord } from '../../model/project-record.ts'
+import { backupPolicyOf } from 'rollcall-core/model/backups/backup-policy'
+import { keepForText } from 'rollcall-core/model/backups/keep-backups'
+import { defaultKeepFor } from 'rollcall-core/model/backups/retention'
+import { settingsKey, settingsOf } from 'rollcall-core/model/failover/project-settings'
+import { highestEpochOf, type ProjectRecord } from 'rollcall-core/model/project-record'
 import type { LockedProject } from './locked-project.ts'
 import type { DeploymentProgress } from './mode-changes.ts'
 import type { ProjectModel } from './project-planner.ts'

@@ -1,10 +1,10 @@
 /** Which services ask for backups or a standby, and which of them a deployment has not served. */
-import { backupPolicyOf } from '../../model/backups/backup-policy.ts'
-import { asksForOwnFailover, isInUnit } from '../../model/failover/failover-policy.ts'
-import { unitsWith } from '../../model/failover/failover-records.ts'
-import { composeIdentity } from '../../model/labels.ts'
-import { union } from '../../model/lists.ts'
-import type { HostContainer } from '../../model/observed-record.ts'
+import { backupPolicyOf } from 'rollcall-core/model/backups/backup-policy'
+import { asksForOwnFailover, isInUnit } from 'rollcall-core/model/failover/failover-policy'
+import { unitsWith } from 'rollcall-core/model/failover/failover-records'
+import { composeIdentity } from 'rollcall-core/model/labels'
+import { union } from 'rollcall-core/model/lists'
+import type { HostContainer } from 'rollcall-core/model/observed-record'
 import type { ProjectState } from './project-state.ts'
 
 /**

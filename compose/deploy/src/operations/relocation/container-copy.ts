@@ -1,11 +1,11 @@
 /** Creates a copy of a container on another host. The copy has the same image and Compose labels, so the next `up` leaves it alone. */
 
-import type { ContainerOnHost, Host } from '../../engine/hosts.ts'
-import { pathOnHost } from '../../model/host-paths.ts'
-import { union } from '../../model/lists.ts'
-import { dataPathsOf } from '../../model/observed-record.ts'
-import { contains, type ProjectMount } from '../../model/placement/project-data.ts'
-import { sharedIn } from '../../model/shared-data.ts'
+import type { ContainerOnHost, Host } from 'rollcall-core/engine/hosts'
+import { pathOnHost } from 'rollcall-core/model/host-paths'
+import { union } from 'rollcall-core/model/lists'
+import { dataPathsOf } from 'rollcall-core/model/observed-record'
+import { contains, type ProjectMount } from 'rollcall-core/model/placement/project-data'
+import { sharedIn } from 'rollcall-core/model/shared-data'
 import { namedUsesOf, withVersion } from '../../resources/images/image-uses.ts'
 import type { Resources } from '../../resources/resources.ts'
 import type { CreationOptions } from '../create-container.ts'

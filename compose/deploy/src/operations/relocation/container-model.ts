@@ -1,12 +1,12 @@
 /** Rebuilds a project's model from its containers, as far as placement reads the model. Pure. */
 
 import { dataUnit } from 'registry/ownership'
-import { composeIdentity } from '../../model/labels.ts'
-import type { ComposeProject } from '../../model/placement/compose-project.ts'
-import { noDirectory } from '../../model/placement/project-data.ts'
-import { requestedProject, sharedContainers } from '../../model/requested-project.ts'
-import type { ContainerSpecification } from '../../model/revision.ts'
-import { notesIn } from '../../model/service-notes.ts'
+import { composeIdentity } from 'rollcall-core/model/labels'
+import type { ComposeProject } from 'rollcall-core/model/placement/compose-project'
+import { noDirectory } from 'rollcall-core/model/placement/project-data'
+import { requestedProject, sharedContainers } from 'rollcall-core/model/requested-project'
+import type { ContainerSpecification } from 'rollcall-core/model/revision'
+import { notesIn } from 'rollcall-core/model/service-notes'
 import type { ProjectModel } from '../projects/project-planner.ts'
 import type { ProjectState } from '../projects/project-state.ts'
 import type { Original } from './original.ts'

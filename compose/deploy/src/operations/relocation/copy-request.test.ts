@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
-import { hostnameLabel, mountsLabel } from '../../model/labels.ts'
-import type { ComposeService } from '../../model/placement/compose-project.ts'
-import { notesLabelOf } from '../../model/service-notes.ts'
+import { hostnameLabel, mountsLabel } from 'rollcall-core/model/labels'
+import type { ComposeService } from 'rollcall-core/model/placement/compose-project'
+import { notesLabelOf } from 'rollcall-core/model/service-notes'
 import { copyRequest } from './copy-request.ts'
 import type { Original } from './original.ts'
 

@@ -1,10 +1,10 @@
 /** Turns the inspection of a container into a request for an equal container, without what Docker has generated for the original. Pure. */
-import type { ContainerRequest, EndpointSettings } from '../../model/docker-shapes.ts'
+import type { ContainerRequest, EndpointSettings } from 'rollcall-core/model/docker-shapes'
+import { mountsLabel } from 'rollcall-core/model/labels'
+import { isAnonymousVolume } from 'rollcall-core/model/observed-record'
+import { requestedMounts } from 'rollcall-core/model/requested-project'
+import { notesIn } from 'rollcall-core/model/service-notes'
 import { generatedHostnameOf, sharesHostname } from '../../model/hostnames.ts'
-import { mountsLabel } from '../../model/labels.ts'
-import { isAnonymousVolume } from '../../model/observed-record.ts'
-import { requestedMounts } from '../../model/requested-project.ts'
-import { notesIn } from '../../model/service-notes.ts'
 import type { Original } from './original.ts'
 
 type Endpoint = EndpointSettings & { DriverOpts?: object | null; GwPriority?: number }

@@ -1,12 +1,12 @@
 /** Decides which of a project's containers leave a drained host, and why the others stay. Pure. */
 
-import { isFenced } from '../../model/failover/failover-policy.ts'
-import { anchorOf } from '../../model/placement/drained-hosts.ts'
-import { groupsOf } from '../../model/placement/groups.ts'
+import { isFenced } from 'rollcall-core/model/failover/failover-policy'
+import { anchorOf } from 'rollcall-core/model/placement/drained-hosts'
+import { groupsOf } from 'rollcall-core/model/placement/groups'
+import type { PlacementInput } from 'rollcall-core/model/placement/placement-shapes'
+import { isJob } from 'rollcall-core/model/revision'
+import { obstacleToOverlap } from 'rollcall-core/model/service-notes'
 import { placeProject } from '../../model/placement/placement.ts'
-import type { PlacementInput } from '../../model/placement/placement-shapes.ts'
-import { isJob } from '../../model/revision.ts'
-import { obstacleToOverlap } from '../../model/service-notes.ts'
 import type { Original } from './original.ts'
 
 /** Something that stays on the host. */

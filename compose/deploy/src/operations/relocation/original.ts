@@ -1,11 +1,11 @@
 /** A project's containers as their hosts describe them. `move` and `drain` have no Compose files, and work from this description. */
 
 import { splitPhase } from 'registry/replacements'
-import type { Host } from '../../engine/hosts.ts'
-import type { ContainerDetails, ContainerSummary } from '../../model/docker-shapes.ts'
-import { hidePermit } from '../../model/failover/failover-plan.ts'
-import { type ComposeIdentity, composeIdentity } from '../../model/labels.ts'
-import { type HostMount, projectMountsOn } from '../../model/mounted-project.ts'
+import type { Host } from 'rollcall-core/engine/hosts'
+import type { ContainerDetails, ContainerSummary } from 'rollcall-core/model/docker-shapes'
+import { hidePermit } from 'rollcall-core/model/failover/failover-plan'
+import { type ComposeIdentity, composeIdentity } from 'rollcall-core/model/labels'
+import { type HostMount, projectMountsOn } from 'rollcall-core/model/mounted-project'
 import type { Resources } from '../../resources/resources.ts'
 import type { ProjectState } from '../projects/project-state.ts'
 

@@ -1,8 +1,8 @@
 /** Moves a container without data to another host. */
 
 import { nameInPhase } from 'registry/replacements'
-import type { Host } from '../../engine/hosts.ts'
-import { inspect } from '../../engine/hosts.ts'
+import type { Host } from 'rollcall-core/engine/hosts'
+import { inspect } from 'rollcall-core/engine/hosts'
 import type { Resources } from '../../resources/resources.ts'
 import type { ProjectWithFailover } from '../failover/project-failover.ts'
 import { replaceIdle, startFirst } from '../updates/replacement.ts'

@@ -1,7 +1,7 @@
 /** The recorded data that keeps a drained host from being empty. */
-import type { Host } from '../../engine/hosts.ts'
-import type { ContainerSummary } from '../../model/docker-shapes.ts'
-import { composeIdentity } from '../../model/labels.ts'
+import type { Host } from 'rollcall-core/engine/hosts'
+import type { ContainerSummary } from 'rollcall-core/model/docker-shapes'
+import { composeIdentity } from 'rollcall-core/model/labels'
 import { dataOnHost } from '../../model/recorded-data.ts'
 import type { Resources } from '../../resources/resources.ts'
 import { overlaps } from '../projects/former-data.ts'

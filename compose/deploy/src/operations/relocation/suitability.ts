@@ -1,10 +1,10 @@
 /** Asks ordinary placement about the containers that a project has now. */
-import { composeIdentity } from '../../model/labels.ts'
+import { composeIdentity } from 'rollcall-core/model/labels'
+import { drainObstacleOf } from 'rollcall-core/model/placement/drained-hosts'
+import { groupsOf } from 'rollcall-core/model/placement/groups'
+import type { PlacementInput } from 'rollcall-core/model/placement/placement-shapes'
+import { type DataItem, dataOf } from 'rollcall-core/model/placement/project-data'
 import { obstacleOf } from '../../model/placement/assignment.ts'
-import { drainObstacleOf } from '../../model/placement/drained-hosts.ts'
-import { groupsOf } from '../../model/placement/groups.ts'
-import type { PlacementInput } from '../../model/placement/placement-shapes.ts'
-import { type DataItem, dataOf } from '../../model/placement/project-data.ts'
 import type { LockedProject } from '../projects/locked-project.ts'
 import type { ProjectModel } from '../projects/project-planner.ts'
 

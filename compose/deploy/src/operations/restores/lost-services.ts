@@ -1,8 +1,8 @@
 /** Restores and recreates the containers of a project that were on an abandoned host. */
 
-import { unfinishedRestore } from '../../model/backups/backup-records.ts'
-import { messageOf, PluginError } from '../../model/errors.ts'
-import { identityOfSpecification } from '../../model/revision.ts'
+import { unfinishedRestore } from 'rollcall-core/model/backups/backup-records'
+import { messageOf, PluginError } from 'rollcall-core/model/errors'
+import { identityOfSpecification } from 'rollcall-core/model/revision'
 import { settingsVersion } from '../../resources/backups/backup-settings.ts'
 import type { Predecessor } from '../../resources/networks/inheritance.ts'
 import type { Resources } from '../../resources/resources.ts'

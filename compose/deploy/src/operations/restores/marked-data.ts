@@ -1,11 +1,11 @@
 /** What the modes of `x-rollcall.data` change in a restore. The project's record has the present modes, and a backup knows what it has left out. */
-import type { Host } from '../../engine/hosts.ts'
+import type { Host } from 'rollcall-core/engine/hosts'
+import { modeOfMount } from 'rollcall-core/model/data-modes'
+import type { InspectedVolume } from 'rollcall-core/model/docker-shapes'
+import { Refusal } from 'rollcall-core/model/errors'
+import { union } from 'rollcall-core/model/lists'
+import { dataModesOn } from 'rollcall-core/model/project-record'
 import type { DataChoice } from '../../model/backups/backup-choice.ts'
-import { modeOfMount } from '../../model/data-modes.ts'
-import type { InspectedVolume } from '../../model/docker-shapes.ts'
-import { Refusal } from '../../model/errors.ts'
-import { union } from '../../model/lists.ts'
-import { dataModesOn } from '../../model/project-record.ts'
 import type { LockedProject } from '../projects/locked-project.ts'
 import type { RestoreTarget } from './restore-targets.ts'
 

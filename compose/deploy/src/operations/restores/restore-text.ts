@@ -1,10 +1,10 @@
 /** The plan of a restore in sentences. Pure. */
 import { ageText } from 'registry/age'
 import type { Millis } from 'registry/model'
+import { describeBackup, momentOf, timeText } from 'rollcall-core/model/backups/backup-order'
+import { listOf, union } from 'rollcall-core/model/lists'
+import { abandonAdvice } from 'rollcall-core/model/placement/wording'
 import { isOtherData } from '../../model/backups/backup-choice.ts'
-import { describeBackup, momentOf, timeText } from '../../model/backups/backup-order.ts'
-import { listOf, union } from '../../model/lists.ts'
-import { abandonAdvice } from '../../model/placement/wording.ts'
 import type { ProjectState } from '../projects/project-state.ts'
 import { lacksContent } from './marked-data.ts'
 import type { RestorePlan } from './restore-plan.ts'

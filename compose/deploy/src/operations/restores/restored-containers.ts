@@ -1,11 +1,11 @@
 /** Completes the plan of a restore: which containers it stops, creates and starts, and with which images. */
 
-import { sourcesOf } from '../../model/backups/backed-up-containers.ts'
-import type { Backup } from '../../model/backups/backup-order.ts'
-import { alwaysRestarts } from '../../model/jobs/finished-jobs.ts'
-import type { ProjectRecord } from '../../model/project-record.ts'
-import { requestedMounts } from '../../model/requested-project.ts'
-import { isJob, type Revision } from '../../model/revision.ts'
+import { sourcesOf } from 'rollcall-core/model/backups/backed-up-containers'
+import type { Backup } from 'rollcall-core/model/backups/backup-order'
+import { alwaysRestarts } from 'rollcall-core/model/jobs/finished-jobs'
+import type { ProjectRecord } from 'rollcall-core/model/project-record'
+import { requestedMounts } from 'rollcall-core/model/requested-project'
+import { isJob, type Revision } from 'rollcall-core/model/revision'
 import type { Resources } from '../../resources/resources.ts'
 import { serviceOf } from '../backups/backed-up-data.ts'
 import { inspectProject, type Original } from '../relocation/original.ts'

@@ -2,12 +2,12 @@
  * Decides which one-time jobs a restore must not start. A revision cannot tell, because `up -d` may end while a job still runs. Where the
  * data may lack the work of a job, the user decides.
  */
-import { dependenciesOf } from '../../model/backups/backed-up-containers.ts'
-import type { ContainerRequest, Labels } from '../../model/docker-shapes.ts'
-import { alwaysRestarts, type RunState, runStateOf } from '../../model/jobs/finished-jobs.ts'
-import { hasSchedule } from '../../model/jobs/job-labels.ts'
-import { union } from '../../model/lists.ts'
-import { type ContainerSpecification, isJob } from '../../model/revision.ts'
+import { dependenciesOf } from 'rollcall-core/model/backups/backed-up-containers'
+import type { ContainerRequest, Labels } from 'rollcall-core/model/docker-shapes'
+import { alwaysRestarts, type RunState, runStateOf } from 'rollcall-core/model/jobs/finished-jobs'
+import { hasSchedule } from 'rollcall-core/model/jobs/job-labels'
+import { union } from 'rollcall-core/model/lists'
+import { type ContainerSpecification, isJob } from 'rollcall-core/model/revision'
 import { serviceOf } from '../backups/backed-up-data.ts'
 import type { ProjectState } from '../projects/project-state.ts'
 import type { Original } from '../relocation/original.ts'

@@ -1,11 +1,11 @@
 /** Stores what the containers of a service run. */
 
 import { hash, randomBytes } from 'node:crypto'
-import { composeIdentity } from '../../model/labels.ts'
-import { union } from '../../model/lists.ts'
-import type { HostContainer } from '../../model/observed-record.ts'
-import type { KeptMount, ServiceEntry, ServiceRevision } from '../../model/revision.ts'
-import { configHashOf, keptMountSizeMax } from '../../model/revision.ts'
+import { composeIdentity } from 'rollcall-core/model/labels'
+import { union } from 'rollcall-core/model/lists'
+import type { HostContainer } from 'rollcall-core/model/observed-record'
+import type { KeptMount, ServiceEntry, ServiceRevision } from 'rollcall-core/model/revision'
+import { configHashOf, keptMountSizeMax } from 'rollcall-core/model/revision'
 import { definitionOf } from '../../model/service-changes.ts'
 import { composeImageLabel, namedUsesOf, withVersion } from '../../resources/images/image-uses.ts'
 import { keptHashOf, keptNameOf } from '../../resources/images/kept-images.ts'

@@ -2,13 +2,13 @@
 
 import { randomBytes } from 'node:crypto'
 import { posix } from 'node:path'
-import { toBytes } from '../../helper/files/byte-paths.ts'
-import { listFiles } from '../../helper/local-files.ts'
-import { messageOf } from '../../model/errors.ts'
-import type { Placement } from '../../model/placement/placement-shapes.ts'
-import { projectMountsOf } from '../../model/placement/project-data.ts'
-import type { KeptFile, KeptMount, Revision, ServiceDefinition, ServiceRevision } from '../../model/revision.ts'
-import { configHashOf } from '../../model/revision.ts'
+import { toBytes } from 'rollcall-core/files/byte-paths'
+import { listFiles } from 'rollcall-core/files/local-files'
+import { messageOf } from 'rollcall-core/model/errors'
+import type { Placement } from 'rollcall-core/model/placement/placement-shapes'
+import { projectMountsOf } from 'rollcall-core/model/placement/project-data'
+import type { KeptFile, KeptMount, Revision, ServiceDefinition, ServiceRevision } from 'rollcall-core/model/revision'
+import { configHashOf } from 'rollcall-core/model/revision'
 import type { ServiceChanges, ServicePreview } from '../../model/service-changes.ts'
 import {
   definitionOf,

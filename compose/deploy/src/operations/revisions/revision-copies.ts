@@ -1,10 +1,10 @@
 /** Keeps each revision on the hosts of its containers and on one other host, and removes what no kept revision needs. */
 
-import type { Host } from '../../engine/hosts.ts'
-import { messageOf } from '../../model/errors.ts'
-import { composeIdentity } from '../../model/labels.ts'
-import { union } from '../../model/lists.ts'
-import type { RevisionList } from '../../model/revision.ts'
+import type { Host } from 'rollcall-core/engine/hosts'
+import { messageOf } from 'rollcall-core/model/errors'
+import { composeIdentity } from 'rollcall-core/model/labels'
+import { union } from 'rollcall-core/model/lists'
+import type { RevisionList } from 'rollcall-core/model/revision'
 import { releaseImages } from '../../resources/images/kept-images.ts'
 import type { Resources } from '../../resources/resources.ts'
 import type { StoredRevision } from '../../resources/revisions/revision-files.ts'

@@ -6,8 +6,8 @@
  * reply direction, in which the two connections differ. The command `conntrack` cannot do that.
  */
 
-import type { ContainerOnHost } from '../../engine/hosts.ts'
-import { inspect } from '../../engine/hosts.ts'
+import type { ContainerOnHost } from 'rollcall-core/engine/hosts'
+import { inspect } from 'rollcall-core/engine/hosts'
 import { runPerl } from '../../helper/perl-helper.ts'
 
 /** Does nothing for a container whose addresses no successor inherits. */

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { Readable } from 'node:stream'
-import type { ContainerOnHost } from '../../engine/hosts.ts'
+import type { ContainerOnHost } from 'rollcall-core/engine/hosts'
 import { faultReport } from './container-state.ts'
 
 describe('the report of a failed container', () => {

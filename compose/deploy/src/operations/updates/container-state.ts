@@ -7,11 +7,11 @@ import { containerMarks, dockerCheckId } from 'registry/container-marks'
 import { oneLine } from 'registry/one-line'
 import { splitPhase } from 'registry/replacements'
 import { shownText } from 'registry/secrets'
-import type { ContainerOnHost } from '../../engine/hosts.ts'
-import { inspect } from '../../engine/hosts.ts'
-import type { ContainerDetails } from '../../model/docker-shapes.ts'
+import type { ContainerOnHost } from 'rollcall-core/engine/hosts'
+import { inspect } from 'rollcall-core/engine/hosts'
+import type { ContainerDetails } from 'rollcall-core/model/docker-shapes'
+import { inRegistry } from 'rollcall-core/store/in-registry'
 import type { Resources } from '../../resources/resources.ts'
-import { inRegistry } from '../../store/in-registry.ts'
 
 interface Instance {
   /** The check through which the registrator tells the container's phase and Docker's health status. */

@@ -2,9 +2,9 @@
 
 import type { Millis } from 'registry/model'
 import { splitPhase } from 'registry/replacements'
-import type { ContainerOnHost } from '../../engine/hosts.ts'
-import { inspect } from '../../engine/hosts.ts'
-import { messageOf } from '../../model/errors.ts'
+import type { ContainerOnHost } from 'rollcall-core/engine/hosts'
+import { inspect } from 'rollcall-core/engine/hosts'
+import { messageOf } from 'rollcall-core/model/errors'
 import type { Resources } from '../../resources/resources.ts'
 import { forgetClosedConnections } from './closed-connections.ts'
 import { instancesOf } from './container-state.ts'

@@ -1,10 +1,10 @@
 /** Finishes or undoes the replacements that an interrupted command has left. The caller holds the project's lock. */
 
 import { splitPhase } from 'registry/replacements'
-import type { ContainerOnHost, Host } from '../../engine/hosts.ts'
-import { messageOf, Refusal } from '../../model/errors.ts'
-import { composeIdentity, sharesDataLabel } from '../../model/labels.ts'
-import type { HostContainer } from '../../model/observed-record.ts'
+import type { ContainerOnHost, Host } from 'rollcall-core/engine/hosts'
+import { messageOf, Refusal } from 'rollcall-core/model/errors'
+import { composeIdentity, sharesDataLabel } from 'rollcall-core/model/labels'
+import type { HostContainer } from 'rollcall-core/model/observed-record'
 import type { Resources } from '../../resources/resources.ts'
 import type { ProjectState } from '../projects/project-state.ts'
 import { complete, discard, enterPhase, promote, reinstate, rollBack, withdraw } from './replacement.ts'

@@ -2,9 +2,9 @@
 
 import type { Millis } from 'registry/model'
 import { nameInPhase, type Phase, splitPhase } from 'registry/replacements'
-import type { ContainerOnHost } from '../../engine/hosts.ts'
-import { inspect } from '../../engine/hosts.ts'
-import { messageOf, PluginError } from '../../model/errors.ts'
+import type { ContainerOnHost } from 'rollcall-core/engine/hosts'
+import { inspect } from 'rollcall-core/engine/hosts'
+import { messageOf, PluginError } from 'rollcall-core/model/errors'
 import type { Resources } from '../../resources/resources.ts'
 import { faultOf, instancesOf } from './container-state.ts'
 import { untilUnused } from './last-requests.ts'

@@ -1,7 +1,7 @@
 /** Watches the TCP sockets of a container, whose image may have no tools at all, from a helper container in its network namespace. */
 
 import type { Millis } from 'registry/model'
-import type { ContainerOnHost } from '../../engine/hosts.ts'
+import type { ContainerOnHost } from 'rollcall-core/engine/hosts'
 import { runPerl } from '../../helper/perl-helper.ts'
 
 interface TcpSocket {

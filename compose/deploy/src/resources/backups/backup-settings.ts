@@ -3,10 +3,10 @@
  * command invents a second password while the hosts with the first password are unreachable.
  */
 import { randomBytes } from 'node:crypto'
+import type { BackupSettings } from 'rollcall-core/model/backups/recovery-plan'
+import { messageOf, Refusal } from 'rollcall-core/model/errors'
+import { inRegistry } from 'rollcall-core/store/in-registry'
 import type { Cluster } from '../../engine/cluster.ts'
-import type { BackupSettings } from '../../model/backups/recovery-plan.ts'
-import { messageOf, Refusal } from '../../model/errors.ts'
-import { inRegistry } from '../../store/in-registry.ts'
 import { lockProject } from '../../store/project-lock.ts'
 import type { RecoveryHosts } from './recovery-hosts.ts'
 

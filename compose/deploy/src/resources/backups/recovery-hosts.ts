@@ -1,24 +1,24 @@
 /** The helpers through which one command works with the backups on the hosts. */
 
 import { randomBytes } from 'node:crypto'
-import { display, during } from '../../engine/activities.ts'
-import type { Host, Hosts } from '../../engine/hosts.ts'
-import { recoveryNetwork } from '../../engine/recovery-address.ts'
-import { isSupported } from '../../engine/supported-release.ts'
-import { HelperClient } from '../../helper/helper-client.ts'
-import { createHelper, startHelper } from '../../helper/helper-container.ts'
-import { HostSessions } from '../../helper/host-sessions.ts'
+import { display, during } from 'rollcall-core/engine/activities'
+import type { Host, Hosts } from 'rollcall-core/engine/hosts'
+import { recoveryNetwork } from 'rollcall-core/engine/recovery-address'
 import {
   type DataSet,
   fileCapabilities,
   recoveryImage,
   recoveryImageLabel,
   recoveryProgram,
-} from '../../model/backups/recovery-plan.ts'
-import type { ContainerSummary } from '../../model/docker-shapes.ts'
-import { HostUnreachable, Refusal } from '../../model/errors.ts'
-import type { BackupOutcome } from '../../recovery/control.ts'
-import type { RecoveryOperations } from '../../recovery/serve-recovery.ts'
+} from 'rollcall-core/model/backups/recovery-plan'
+import type { ContainerSummary } from 'rollcall-core/model/docker-shapes'
+import { HostUnreachable, Refusal } from 'rollcall-core/model/errors'
+import { createHelper, startHelper } from 'rollcall-core/protocol/helper-container'
+import type { RecoveryOperations } from 'rollcall-recovery/helper/serve-recovery'
+import type { BackupOutcome } from 'rollcall-recovery/host/control'
+import { isSupported } from '../../engine/supported-release.ts'
+import { HelperClient } from '../../helper/helper-client.ts'
+import { HostSessions } from '../../helper/host-sessions.ts'
 
 type RecoveryClient = HelperClient<RecoveryOperations>
 /** @param socket the path of Docker's socket on the host */

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
-import { removeSites, Site } from '../../../test/file-site.ts'
-import { toBytes } from '../../helper/files/byte-paths.ts'
+import { toBytes } from 'rollcall-core/files/byte-paths'
+import { removeSites, Site } from '../../../../test/file-site.ts'
 import { checkoutOf } from './checkout.ts'
 
 describe('a checkout of Git', () => {

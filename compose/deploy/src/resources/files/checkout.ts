@@ -4,9 +4,9 @@ import { createHash } from 'node:crypto'
 import { type BigIntStats, existsSync, readdirSync, statSync } from 'node:fs'
 import { hostname } from 'node:os'
 import { posix } from 'node:path'
-import { isWithin, toBuffer, toBytes } from '../../helper/files/byte-paths.ts'
-import { type LocalMount, ownerOnHost } from '../../helper/local-files.ts'
-import type { Checkout, Owner } from '../../helper/protocol.ts'
+import { isWithin, toBuffer, toBytes } from 'rollcall-core/files/byte-paths'
+import { type LocalMount, ownerOnHost } from 'rollcall-core/files/local-files'
+import type { Checkout, Owner } from 'rollcall-core/protocol/file-sync'
 
 const commitLengthMax = 100
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import fs from 'node:fs'
 import { join } from 'node:path'
 import { mentioning } from '../../../../../test/mentions.ts'
-import { deployed, put, read, removeSites, Site } from '../../../test/file-site.ts'
+import { deployed, put, read, removeSites, Site } from '../../../../test/file-site.ts'
 
 describe('the files of a project with several checkouts', () => {
   const production = { 'certs/key.pem': 'key', 'pw.txt': 'secret', 'uploads/a.jpg': 'seed' }

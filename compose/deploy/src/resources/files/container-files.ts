@@ -1,8 +1,8 @@
 /** Reads files as a container sees them, through Docker's archives. This works for a stopped container and for an image without a shell. */
 import { buffer, text } from 'node:stream/consumers'
 import { readTar, type TarEntry } from 'registry/tar'
-import type { ContainerOnHost } from '../../engine/hosts.ts'
-import type { Owner } from '../../helper/protocol.ts'
+import type { ContainerOnHost } from 'rollcall-core/engine/hosts'
+import type { Owner } from 'rollcall-core/protocol/file-sync'
 import type { FileAttributes } from '../../model/file-access.ts'
 
 export interface ContainerFile extends FileAttributes {

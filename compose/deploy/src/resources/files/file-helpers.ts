@@ -1,6 +1,7 @@
-/** The helper containers of `helper/protocol.ts`. While a project is locked, each helper serves all conversations that need its mounts. */
-import { during } from '../../engine/activities.ts'
-import type { Host } from '../../engine/hosts.ts'
+/** The helper containers of `protocol/file-sync.ts`. While a project is locked, each helper serves all conversations that need its mounts. */
+import { during } from 'rollcall-core/engine/activities'
+import type { Host } from 'rollcall-core/engine/hosts'
+import { SerialQueues } from 'rollcall-core/model/serial-queues'
 import {
   type Conversation,
   createHelper,
@@ -8,8 +9,7 @@ import {
   type HelperContainer,
   missingImage,
   startHelper,
-} from '../../helper/helper-container.ts'
-import { SerialQueues } from '../../model/serial-queues.ts'
+} from 'rollcall-core/protocol/helper-container'
 
 /** A helper exits if it hears nothing for two minutes. */
 const idleTimeMax = 90_000

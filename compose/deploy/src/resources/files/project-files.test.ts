@@ -2,8 +2,8 @@ import assert from 'node:assert/strict'
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { examinePath } from '../../helper/files/examine.ts'
-import { pathOnHost } from '../../model/host-paths.ts'
+import { examinePath } from 'rollcall-core/files/examine'
+import { pathOnHost } from 'rollcall-core/model/host-paths'
 
 describe('the path of a mount on a host', () => {
   const pathOf = (path: string, isData = false, adoptedDirectory?: string, project = 'blog') =>

@@ -2,24 +2,29 @@
 
 import { stat } from 'node:fs/promises'
 import { posix } from 'node:path'
+import { containerRootOf } from 'rollcall-core/engine/container-root'
+import type { Host } from 'rollcall-core/engine/hosts'
+import { toBytes } from 'rollcall-core/files/byte-paths'
+import type { LocalMount } from 'rollcall-core/files/local-files'
+import { ownerOnHost, withParents } from 'rollcall-core/files/local-files'
+import { Refusal } from 'rollcall-core/model/errors'
+import type { ProjectPlace } from 'rollcall-core/model/host-paths'
+import { directoryOf, pathOnHost, projectsDirectory, splitParents } from 'rollcall-core/model/host-paths'
+import type { ManifestEntry } from 'rollcall-core/model/moves/move-record'
+import type { ProjectMount } from 'rollcall-core/model/placement/project-data'
+import type { KeptMount } from 'rollcall-core/model/revision'
+import type { NetworkFacts } from 'rollcall-core/model/shared-data'
+import type { Channel } from 'rollcall-core/protocol/channel'
+import type { LocalEntry } from 'rollcall-core/protocol/file-sync'
+import { type HostPath, identityOf, type Request, type TreeName } from 'rollcall-core/protocol/file-sync'
+import {
+  type Conversation,
+  createHelper,
+  type HelperContainer,
+  runHelper,
+} from 'rollcall-core/protocol/helper-container'
 import type { Cluster } from '../../engine/cluster.ts'
-import { containerRootOf } from '../../engine/container-root.ts'
-import type { Host } from '../../engine/hosts.ts'
-import type { Channel } from '../../helper/channel.ts'
-import { toBytes } from '../../helper/files/byte-paths.ts'
-import { type Conversation, createHelper, type HelperContainer, runHelper } from '../../helper/helper-container.ts'
 import { HostDisk } from '../../helper/host-disk.ts'
-import type { LocalMount } from '../../helper/local-files.ts'
-import { ownerOnHost, withParents } from '../../helper/local-files.ts'
-import type { LocalEntry } from '../../helper/protocol.ts'
-import { type HostPath, identityOf, type Request, type TreeName } from '../../helper/protocol.ts'
-import { Refusal } from '../../model/errors.ts'
-import type { ProjectPlace } from '../../model/host-paths.ts'
-import { directoryOf, pathOnHost, projectsDirectory, splitParents } from '../../model/host-paths.ts'
-import type { ManifestEntry } from '../../model/moves/move-record.ts'
-import type { ProjectMount } from '../../model/placement/project-data.ts'
-import type { KeptMount } from '../../model/revision.ts'
-import type { NetworkFacts } from '../../model/shared-data.ts'
 import { CopyProgress } from '../copy-progress.ts'
 import { checkoutOf } from './checkout.ts'
 import { FileHelpers } from './file-helpers.ts'
@@ -257,7 +262,7 @@ export class ProjectFiles {
     })
   }
 
-  /** Runs one conversation with the host's side of `helper/protocol.ts`. */
+  /** Runs one conversation with the host's side of `protocol/file-sync.ts`. */
   converse<T>(host: Host, container: HelperContainer, conversation: Conversation<T>): Promise<T> {
     return this.helpers.converse(host, container, conversation)
   }

@@ -1,7 +1,7 @@
 /** Tells the user what a synchronization does, by the names of the files and never by their content. Pure. */
 import { posix } from 'node:path'
 import { oneLine } from 'registry/one-line'
-import type { Report } from '../../helper/protocol.ts'
+import type { Report } from 'rollcall-core/protocol/file-sync'
 import type { FileSet } from './project-files.ts'
 
 /** Mounts, and therefore secrets, are always listed. */

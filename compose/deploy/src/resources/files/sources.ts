@@ -1,7 +1,7 @@
 /** Checks the sources of mounts on the user's machine, before anything is copied. */
 import { posix } from 'node:path'
-import type { ComposeProject } from '../../model/placement/compose-project.ts'
-import { projectMountsOf } from '../../model/placement/project-data.ts'
+import type { ComposeProject } from 'rollcall-core/model/placement/compose-project'
+import { projectMountsOf } from 'rollcall-core/model/placement/project-data'
 import { localStats } from './checkout.ts'
 
 const readableByOthers = 0o004n

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import * as fc from 'fast-check'
 import { byEffort } from '../../../../../test/effort.ts'
 import { assertMentions } from '../../../../../test/mentions.ts'
-import { deployed, put, read, removeSites, Site } from '../../../test/file-site.ts'
+import { deployed, put, read, removeSites, Site } from '../../../../test/file-site.ts'
 
 /** Lets `count` changes of the file system succeed, and no further change. A write that fails leaves half of its bytes. */
 async function isKilledAfter(count: number, action: () => Promise<unknown>): Promise<boolean> {

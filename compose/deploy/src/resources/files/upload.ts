@@ -1,10 +1,10 @@
 /** The plugin's side of the synchronization of one tree. */
 
-import type { Channel } from '../../helper/channel.ts'
-import { isWithin, toBuffer } from '../../helper/files/byte-paths.ts'
-import { contentOf, type LocalMount, listFiles } from '../../helper/local-files.ts'
-import type { Hashes, Listing, Owner, Progress, Report, Request, TreeName } from '../../helper/protocol.ts'
-import { Refusal } from '../../model/errors.ts'
+import { isWithin, toBuffer } from 'rollcall-core/files/byte-paths'
+import { contentOf, type LocalMount, listFiles } from 'rollcall-core/files/local-files'
+import { Refusal } from 'rollcall-core/model/errors'
+import type { Channel } from 'rollcall-core/protocol/channel'
+import type { Hashes, Listing, Owner, Progress, Report, Request, TreeName } from 'rollcall-core/protocol/file-sync'
 
 const heartbeatInterval = 20_000
 

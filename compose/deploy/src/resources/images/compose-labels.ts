@@ -4,9 +4,9 @@
  * first, and get adjusted labels. Earlier versions of Compose list the containers first, and get an adjusted ID. Other clients see the facts.
  */
 import { hash } from 'node:crypto'
-import { parseFilters } from '../../engine/filters.ts'
-import type { ContainerSummary, Labels } from '../../model/docker-shapes.ts'
-import { projectLabel } from '../../model/labels.ts'
+import { parseFilters } from 'rollcall-core/engine/filters'
+import type { ContainerSummary, Labels } from 'rollcall-core/model/docker-shapes'
+import { projectLabel } from 'rollcall-core/model/labels'
 import { parseImageName } from './image-name.ts'
 import { composeIdOf, composeImageLabel, composeVolumesLabel, type ImageUse } from './image-uses.ts'
 import { chooseVersion, type ImageFacts } from './version-choice.ts'

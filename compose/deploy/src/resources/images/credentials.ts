@@ -3,9 +3,9 @@ import { execFile } from 'node:child_process'
 import { readFile } from 'node:fs/promises'
 import { homedir } from 'node:os'
 import { join } from 'node:path'
+import { lendTerminal } from 'rollcall-core/engine/activities'
+import { PluginError } from 'rollcall-core/model/errors'
 import * as z from 'zod/mini'
-import { lendTerminal } from '../../engine/activities.ts'
-import { PluginError } from '../../model/errors.ts'
 
 interface DockerConfig {
   auths?: Record<string, { auth?: string; identitytoken?: string; registrytoken?: string } | null>

@@ -2,9 +2,9 @@
 
 import type { OutgoingHttpHeaders } from 'node:http'
 import { json } from 'node:stream/consumers'
+import type { Host } from 'rollcall-core/engine/hosts'
+import { HostUnreachable, messageOf, PluginError, Refusal } from 'rollcall-core/model/errors'
 import type { Cluster } from '../../engine/cluster.ts'
-import type { Host } from '../../engine/hosts.ts'
-import { HostUnreachable, messageOf, PluginError, Refusal } from '../../model/errors.ts'
 import { CopyProgress, type Terminal } from '../copy-progress.ts'
 import { registryAuth } from './credentials.ts'
 import { parseImageName } from './image-name.ts'

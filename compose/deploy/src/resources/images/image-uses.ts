@@ -1,9 +1,9 @@
 /** Finds out under which name a container got each of its images, and which version that was. */
 import { parseJsonText } from 'registry/json-text'
+import type { Host } from 'rollcall-core/engine/hosts'
+import type { ContainerSummary, Labels } from 'rollcall-core/model/docker-shapes'
+import { composeIdentity } from 'rollcall-core/model/labels'
 import * as z from 'zod/mini'
-import type { Host } from '../../engine/hosts.ts'
-import type { ContainerSummary, Labels } from '../../model/docker-shapes.ts'
-import { composeIdentity } from '../../model/labels.ts'
 import { versionSchema } from '../../store/image-records.ts'
 import { type ImageDetails, isSpareName, type Version, versionOf } from './versions.ts'
 

@@ -1,11 +1,11 @@
 /** Images as one cluster-wide resource. docs/reference/images.md has the rules. */
 
+import type { Host } from 'rollcall-core/engine/hosts'
+import { PluginError, Refusal } from 'rollcall-core/model/errors'
+import { union } from 'rollcall-core/model/lists'
+import type { KeptImage } from 'rollcall-core/model/revision'
+import { SerialQueues } from 'rollcall-core/model/serial-queues'
 import type { Cluster } from '../../engine/cluster.ts'
-import type { Host } from '../../engine/hosts.ts'
-import { PluginError, Refusal } from '../../model/errors.ts'
-import { union } from '../../model/lists.ts'
-import type { KeptImage } from '../../model/revision.ts'
-import { SerialQueues } from '../../model/serial-queues.ts'
 import type { Terminal } from '../copy-progress.ts'
 import { ComposeLabels } from './compose-labels.ts'
 import { Delivery } from './delivery.ts'

@@ -1,8 +1,8 @@
 /** The tags that keep the images of a project's revisions. Without a tag, a rebuild or `docker image prune` would remove an old image. */
 
 import { hash } from 'node:crypto'
-import type { Host } from '../../engine/hosts.ts'
-import type { KeptImage } from '../../model/revision.ts'
+import type { Host } from 'rollcall-core/engine/hosts'
+import type { KeptImage } from 'rollcall-core/model/revision'
 import { parseImageName } from './image-name.ts'
 
 const marker = 'rollcall-revision-'

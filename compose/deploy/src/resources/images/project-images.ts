@@ -1,7 +1,7 @@
 /** The images of a Compose project, and what to tell the user about their versions. */
 
-import { union } from '../../model/lists.ts'
-import type { ComposeProject } from '../../model/placement/compose-project.ts'
+import { union } from 'rollcall-core/model/lists'
+import type { ComposeProject } from 'rollcall-core/model/placement/compose-project'
 import type { Records } from '../../store/records.ts'
 import { parseImageName } from './image-name.ts'
 import { chooseVersion, type HostImage, type ImageFacts, type VersionChoice } from './version-choice.ts'

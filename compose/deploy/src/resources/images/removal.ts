@@ -1,7 +1,7 @@
 /** `docker rmi` and `down --rmi`. A host can have an unrelated image under the same name, which stays. */
-import type { Host } from '../../engine/hosts.ts'
-import { Refusal } from '../../model/errors.ts'
-import { projectLabel } from '../../model/labels.ts'
+import type { Host } from 'rollcall-core/engine/hosts'
+import { Refusal } from 'rollcall-core/model/errors'
+import { projectLabel } from 'rollcall-core/model/labels'
 import { isIdOf, parseImageName } from './image-name.ts'
 import {
   chooseVersion,

@@ -1,6 +1,6 @@
 /** The images in a request to create a container: its own image and its image volumes. */
 import { posix } from 'node:path'
-import type { ContainerRequest } from '../../model/docker-shapes.ts'
+import type { ContainerRequest } from 'rollcall-core/model/docker-shapes'
 import { type ImageNote, imagesLabel } from './image-uses.ts'
 import type { ProvidedImage } from './images.ts'
 

@@ -1,8 +1,8 @@
 /** The two ways in which an image reaches a host: a pull, and a copy from another host. */
 import type { IncomingMessage, OutgoingHttpHeaders } from 'node:http'
 import { type Readable, Transform } from 'node:stream'
-import type { Host } from '../../engine/hosts.ts'
-import { HostUnreachable, PluginError } from '../../model/errors.ts'
+import type { Host } from 'rollcall-core/engine/hosts'
+import { HostUnreachable, PluginError } from 'rollcall-core/model/errors'
 import { parseImageName } from './image-name.ts'
 
 export interface ProgressMessage {

@@ -1,6 +1,6 @@
 /** Decides which version of an image name a project runs. docs/reference/images.md has the rule. Pure. */
-import type { Host } from '../../engine/hosts.ts'
-import { union } from '../../model/lists.ts'
+import type { Host } from 'rollcall-core/engine/hosts'
+import { union } from 'rollcall-core/model/lists'
 import type { ImageRecord } from '../../store/image-records.ts'
 import type { ImageUse } from './image-uses.ts'
 import { digestsOf, type ImageDetails, isSameVersion, shortIdOf, type Version, versionOf } from './versions.ts'

@@ -1,6 +1,6 @@
 /** Recognizes one version of an image on different hosts. Pure. */
 import { hash } from 'node:crypto'
-import type { Labels } from '../../model/docker-shapes.ts'
+import type { Labels } from 'rollcall-core/model/docker-shapes'
 import { parseImageName } from './image-name.ts'
 
 /**

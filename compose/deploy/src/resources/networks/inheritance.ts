@@ -4,8 +4,8 @@ import { addressLabels, inheritanceIn, isFixedAddress } from 'registrator/addres
 import { contains } from 'registrator/subnet'
 import { generationLabel, generationOf } from 'registry/replacements'
 import type { HostNetworks, NetworkEndpoint } from 'registry/spanning-networks'
-import type { Host } from '../../engine/hosts.ts'
-import type { ContainerSummary, Labels } from '../../model/docker-shapes.ts'
+import type { Host } from 'rollcall-core/engine/hosts'
+import type { ContainerSummary, Labels } from 'rollcall-core/model/docker-shapes'
 import type { Network } from './parts.ts'
 
 export type Predecessor = Pick<ContainerSummary, 'Labels' | 'NetworkSettings'>

@@ -6,8 +6,8 @@
  * container's resolv.conf, after Docker's own resolver. The gateway's IPv4-mapped address (RFC 4291, section 2.5.5.2) therefore makes the
  * container ask the gateway directly, over IPv4. The gateway resolves no outside names for such a container.
  */
-import type { Host } from '../../engine/hosts.ts'
-import type { ContainerDetails } from '../../model/docker-shapes.ts'
+import type { Host } from 'rollcall-core/engine/hosts'
+import type { ContainerDetails } from 'rollcall-core/model/docker-shapes'
 import type { Network } from './parts.ts'
 
 const firstForwardingVersion = '26.1.3'

@@ -15,8 +15,8 @@ import {
   readNetworks,
   routeKey,
 } from 'registry/spanning-networks'
-import { during } from '../../engine/activities.ts'
-import { messageOf, PluginError } from '../../model/errors.ts'
+import { during } from 'rollcall-core/engine/activities'
+import { messageOf, PluginError } from 'rollcall-core/model/errors'
 import type { Network, Part } from './parts.ts'
 import { parseTable } from './stored-table.ts'
 import { parsePool, poolKey, type SubnetEntry, type SubnetTable, tableKey, withEntry } from './subnet-table.ts'

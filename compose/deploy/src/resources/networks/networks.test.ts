@@ -5,18 +5,18 @@ import { setImmediate as nextTurn } from 'node:timers/promises'
 import { addressLabels } from 'registrator/address-claims'
 import { generationOf } from 'registry/replacements'
 import { type AddressClaim, claimKey, networksMeta, partLabels, routeKey } from 'registry/spanning-networks'
-import { matchSnapshot } from '../../../../../test/snapshot.ts'
-import type { Cluster } from '../../engine/cluster.ts'
-import { Engine } from '../../engine/engine.ts'
-import type { Host } from '../../engine/hosts.ts'
+import { Engine } from 'rollcall-core/engine/engine'
+import type { Host } from 'rollcall-core/engine/hosts'
 import type {
   ContainerDetails,
   ContainerRequest,
   ContainerSummary,
   EndpointSettings,
   NetworkDetails,
-} from '../../model/docker-shapes.ts'
-import { PluginError } from '../../model/errors.ts'
+} from 'rollcall-core/model/docker-shapes'
+import { PluginError } from 'rollcall-core/model/errors'
+import { matchSnapshot } from '../../../../../test/snapshot.ts'
+import type { Cluster } from '../../engine/cluster.ts'
 import { Networks, type NewContainer } from './networks.ts'
 
 class FakeHost {

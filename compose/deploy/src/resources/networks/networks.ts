@@ -6,9 +6,8 @@ import { networkName as privateNetworkName } from 'registrator/private-address'
 import { contains, subnetText } from 'registrator/subnet'
 import { splitPhase } from 'registry/replacements'
 import { clientAlias, nameserversLabel, replicaSuffix } from 'registry/spanning-networks'
-import type { Cluster } from '../../engine/cluster.ts'
-import { filterQuery, parseFilters, withFilters } from '../../engine/filters.ts'
-import type { Host } from '../../engine/hosts.ts'
+import { filterQuery, parseFilters, withFilters } from 'rollcall-core/engine/filters'
+import type { Host } from 'rollcall-core/engine/hosts'
 import type {
   ContainerDetails,
   ContainerRequest,
@@ -17,9 +16,10 @@ import type {
   Labels,
   NetworkDetails,
   NetworkRequest,
-} from '../../model/docker-shapes.ts'
-import { messageOf, PluginError, Refusal } from '../../model/errors.ts'
-import { projectLabel } from '../../model/labels.ts'
+} from 'rollcall-core/model/docker-shapes'
+import { messageOf, PluginError, Refusal } from 'rollcall-core/model/errors'
+import { projectLabel } from 'rollcall-core/model/labels'
+import type { Cluster } from '../../engine/cluster.ts'
 import { fixedAddress, gatewayOf } from './addresses.ts'
 import { ClusterNetworks, type CreatedNetwork, containersIn, findNetwork } from './cluster-networks.ts'
 import { announcedContainers, type Predecessor, successorLabels, withoutSuccessorLabels } from './inheritance.ts'

@@ -3,9 +3,9 @@
 import { createHash } from 'node:crypto'
 import { divided, parseSubnet, type Subnet, subnetText, widened } from 'registrator/subnet'
 import { partLabels, sliceBits, subnetBits } from 'registry/spanning-networks'
-import type { Host } from '../../engine/hosts.ts'
-import type { NetworkDetails, NetworkRequest } from '../../model/docker-shapes.ts'
-import { isolatingOptionOf } from '../../model/network-options.ts'
+import type { Host } from 'rollcall-core/engine/hosts'
+import type { NetworkDetails, NetworkRequest } from 'rollcall-core/model/docker-shapes'
+import { isolatingOptionOf } from 'rollcall-core/model/network-options'
 import { dynamicRangeOf, gatewayOf } from './addresses.ts'
 import { type SubnetEntry, type SubnetTable, sliceOf } from './subnet-table.ts'
 

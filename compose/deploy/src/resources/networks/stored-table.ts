@@ -2,9 +2,9 @@
 
 import { parseSubnet, type Subnet } from 'registrator/subnet'
 import { sliceBits, subnetBits } from 'registry/spanning-networks'
+import type { Refusal } from 'rollcall-core/model/errors'
+import { storedFault, storedJson } from 'rollcall-core/model/stored-json'
 import * as z from 'zod/mini'
-import type { Refusal } from '../../model/errors.ts'
-import { storedFault, storedJson } from '../../model/stored-json.ts'
 import { type SubnetEntry, tableKey } from './subnet-table.ts'
 
 interface StoredTable {

@@ -5,7 +5,7 @@
 
 import { divided, overlaps, parseSubnet, type Subnet, subnetText } from 'registrator/subnet'
 import { sliceBits, subnetBits } from 'registry/spanning-networks'
-import { Refusal } from '../../model/errors.ts'
+import { Refusal } from 'rollcall-core/model/errors'
 
 export const tableKey = 'rollcall/deploy/networks'
 export const poolKey = 'rollcall/deploy/network-pool'

@@ -1,16 +1,16 @@
 /** The files of one project's revisions on the hosts. Keeps a helper container on each host that it uses. */
 
 import { hash } from 'node:crypto'
+import type { Host } from 'rollcall-core/engine/hosts'
+import { PluginError, Refusal } from 'rollcall-core/model/errors'
+import type { ProjectMount } from 'rollcall-core/model/placement/project-data'
+import type { Contents, KeptMount, ServiceEntry, ServiceRevision } from 'rollcall-core/model/revision'
+import { contentsOf } from 'rollcall-core/model/revision'
+import { storedFormat, storedJson } from 'rollcall-core/model/stored-json'
 import * as z from 'zod/mini'
 import type { Cluster } from '../../engine/cluster.ts'
-import type { Host } from '../../engine/hosts.ts'
 import type { HostDisk } from '../../helper/host-disk.ts'
 import { HostSessions } from '../../helper/host-sessions.ts'
-import { PluginError, Refusal } from '../../model/errors.ts'
-import type { ProjectMount } from '../../model/placement/project-data.ts'
-import type { Contents, KeptMount, ServiceEntry, ServiceRevision } from '../../model/revision.ts'
-import { contentsOf } from '../../model/revision.ts'
-import { storedFormat, storedJson } from '../../model/stored-json.ts'
 import { manifestEntryOf } from '../files/project-files.ts'
 
 export type OpenDisk = (host: Host, name: string) => HostDisk

@@ -1,7 +1,7 @@
 /** Decides which copies of a volume a removal may delete. Equal names and labels prove nothing: separate installations have both. Pure. */
 
-import { PluginError } from '../../model/errors.ts'
-import type { VolumeRecord } from '../../model/project-record.ts'
+import { PluginError } from 'rollcall-core/model/errors'
+import type { VolumeRecord } from 'rollcall-core/model/project-record'
 
 export interface VolumeCopy {
   host: string

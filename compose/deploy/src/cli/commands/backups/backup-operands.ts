@@ -1,8 +1,8 @@
 /** What the commands for backups say about their projects and services. */
-import { backupLabel } from '../../../model/backups/backup-policy.ts'
-import type { DataSet } from '../../../model/backups/recovery-plan.ts'
-import { PluginError } from '../../../model/errors.ts'
-import type { ProjectRecord } from '../../../model/project-record.ts'
+import { backupLabel } from 'rollcall-core/model/backups/backup-policy'
+import type { DataSet } from 'rollcall-core/model/backups/recovery-plan'
+import { PluginError } from 'rollcall-core/model/errors'
+import type { ProjectRecord } from 'rollcall-core/model/project-record'
 import type { Resources } from '../../../resources/resources.ts'
 
 export const labelAdvice = `Add a label such as "${backupLabel}: 1h" to the service, and run "docker rollcall compose up -d".`

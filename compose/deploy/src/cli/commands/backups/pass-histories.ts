@@ -1,7 +1,7 @@
 /** Lets the hosts pass the repositories that they no longer receive on to the receivers at once. The hosts copy without the project's lock. */
 import { print } from 'registrator/print'
-import type { Host } from '../../../engine/hosts.ts'
-import { messageOf } from '../../../model/errors.ts'
+import type { Host } from 'rollcall-core/engine/hosts'
+import { messageOf } from 'rollcall-core/model/errors'
 import { beginDeployment } from '../../../operations/projects/deployment.ts'
 import { reportedBackups } from '../../../resources/backups/backup-list.ts'
 import { RecoveryHosts } from '../../../resources/backups/recovery-hosts.ts'

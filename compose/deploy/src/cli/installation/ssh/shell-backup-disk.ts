@@ -1,11 +1,11 @@
 /** Reaches a host's repositories with shell commands. A copy is a tar archive that passes through this machine. */
 import { posix } from 'node:path'
+import { copiedRepository } from 'rollcall-core/model/backups/copied-repository'
+import { recoveryDirectory, repositoriesDirectory } from 'rollcall-core/model/backups/recovery-plan'
+import { projectsDirectory } from 'rollcall-core/model/host-paths'
 import { type Command, docker, pipeFrom } from 'rollcall-installer/lib/command'
 import { linesOf } from 'rollcall-installer/lib/text'
 import type { Machine } from 'rollcall-installer/remote/machine'
-import { copiedRepository } from '../../../model/backups/copied-repository.ts'
-import { recoveryDirectory, repositoriesDirectory } from '../../../model/backups/recovery-plan.ts'
-import { projectsDirectory } from '../../../model/host-paths.ts'
 import type { BackupDisk, StoredRepository } from '../backup-disk.ts'
 
 /** Only root can read the directories. */

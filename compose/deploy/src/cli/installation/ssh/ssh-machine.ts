@@ -1,5 +1,6 @@
 /** A host that this machine reaches with a shell: over SSH, or directly if the plugin runs on the host. */
 import { printError } from 'registrator/print'
+import { lendTerminal } from 'rollcall-core/engine/activities'
 import type { PortProbe } from 'rollcall-installer/lib/blocked-ports'
 import { type Command, command, docker, when } from 'rollcall-installer/lib/command'
 import type { EntrySettings } from 'rollcall-installer/lib/entry-settings'
@@ -21,7 +22,6 @@ import {
 } from 'rollcall-installer/remote/facts'
 import { portProbeOn } from 'rollcall-installer/remote/port-test'
 import { correctJoinIp } from 'rollcall-installer/remote/removed-host'
-import { lendTerminal } from '../../../engine/activities.ts'
 import type { BackupDisk } from '../backup-disk.ts'
 import type { ContainerState, FirewallChange, HostMachine, JoinRequest, Site } from '../host-machine.ts'
 import { imageLabel } from './host-release.ts'

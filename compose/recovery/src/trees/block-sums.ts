@@ -1,0 +1,158 @@
+/**
+ * Finds the blocks of a file that differ from a copy, without reading that copy. Each block of 4 kB has a checksum of 64 bits, so the
+ * checksums of a gigabyte take about 3 MB of memory. XXH64 is several times faster than SHA-256, and its speed decides the length of a pause.
+ */
+import { hash } from 'node:crypto'
+import fs from 'node:fs'
+import xxhash from 'xxhash-wasm'
+import { isTurnOver, nextTurn } from '../system/turns.ts'
+import { systemCalls } from './system-calls.ts'
+import { pathOfDescriptor } from './tree.ts'
+
+/** The checksums of each region in Base64, by the number of the region. A block of zeros has the checksum 0, and a region of zeros is absent. */
+export type BlockSums = Readonly<Record<number, string>>
+
+/** `bytes` is undefined for zeros. */
+export interface ChangedBlocks {
+  position: number
+  length: number
+  bytes: Buffer | undefined
+}
+
+interface ReadRegion {
+  region: number
+  /** Undefined for zeros. */
+  sum: string | undefined
+  /** The differences from the copy, in the order of their positions. */
+  changes: ChangedBlocks[]
+}
+
+export interface FileReading {
+  file: number
+  /** If the file shrinks meanwhile, the rest counts as zeros. */
+  size: number
+  /** The first region, and the region after the last. Default: the whole file. */
+  regions?: readonly [number, number]
+  /** Whether the checksums are those of `coarseSums`, against which a changed region differs in all of its blocks. */
+  isCoarse?: boolean | undefined
+  signal?: AbortSignal | undefined
+}
+
+export const blockSize = 4096
+const blocksPerRegion = 64
+/** Fits the processor's cache. */
+export const regionSize = blockSize * blocksPerRegion
+/** To read fewer zeros is cheaper than to ask for the holes. */
+const readableHolesMax = 64e6
+const coarseLength = 12
+
+const zeros = Buffer.alloc(blockSize)
+const content = Buffer.alloc(regionSize)
+const blocks = Array.from({ length: blocksPerRegion }, (_, at) =>
+  content.subarray(at * blockSize, (at + 1) * blockSize),
+)
+const present = new BigUint64Array(blocksPerRegion)
+const former = new BigUint64Array(blocksPerRegion)
+const presentBytes = Buffer.from(present.buffer)
+const formerBytes = Buffer.from(former.buffer)
+let library: ReturnType<typeof xxhash> | undefined
+
+/** @param seed hexadecimal. Checksums are comparable only if they have the same seed @returns the checksums of exactly the bytes that were read */
+export async function readSums(seed: string, reading: FileReading): Promise<BlockSums> {
+  const sums: Record<number, string> = {}
+  for await (const { region, sum } of readRegions(seed, reading)) if (sum !== undefined) sums[region] = sum
+  return sums
+}
+
+/**
+ * Leaves out some of the regions that have only zeros in both the file and the copy.
+ * @param before the checksums of the copy, fine or coarse. Without them, no region has changes
+ */
+export async function* readRegions(seed: string, reading: FileReading, before?: BlockSums): AsyncIterable<ReadRegion> {
+  library ??= xxhash()
+  const { h64Raw } = await library
+  const key = BigInt(`0x${seed}`)
+  const sumOfZeros = h64Raw(zeros, key)
+  for (const region of await regionsToRead(reading, before ?? {})) {
+    if (isTurnOver()) await nextTurn()
+    reading.signal?.throwIfAborted()
+    const length = load(reading, region * regionSize)
+    const count = Math.ceil(length / blockSize)
+    for (let at = 0; at < count; at++) present[at] = h64Raw(blocks[at] as Buffer, key) ^ sumOfZeros
+    const fine = present.subarray(0, count).some(Boolean) ? presentBytes.toString('base64', 0, count * 8) : undefined
+    const sum = fine !== undefined && reading.isCoarse ? coarseSum(fine) : fine
+    const known = before?.[region]
+    // The former string is in the old generation of the heap already.
+    if (sum === known) yield { region, sum: known, changes: [] }
+    else if (!before || isSameSum(fine, known)) yield { region, sum, changes: [] }
+    else {
+      if (known && isCoarseSum(known)) for (let at = 0; at < count; at++) former[at] = ~(present[at] as bigint)
+      else formerBytes.fill(0).write(known ?? '', 'base64')
+      yield { region, sum, changes: changesIn(region * regionSize, length) }
+    }
+  }
+}
+
+/** One checksum for each region, which takes a twentieth of the memory. */
+export function coarseSums(sums: BlockSums): BlockSums {
+  const coarse: Record<number, string> = {}
+  for (const [region, text] of Object.entries(sums)) coarse[Number(region)] = coarseSum(text)
+  return coarse
+}
+
+/** @param fine the checksums of a region's blocks @param known fine or coarse */
+export const isSameSum = (fine: string | undefined, known: string | undefined): boolean =>
+  fine === known || (fine !== undefined && known !== undefined && isCoarseSum(known) && coarseSum(fine) === known)
+
+const coarseSum = (text: string): string =>
+  isCoarseSum(text) ? text : hash('sha256', text, 'base64').slice(0, coarseLength)
+
+/** The fine checksum of a single block has the same length, but ends with padding. */
+const isCoarseSum = (text: string): boolean => text.length === coarseLength && !text.endsWith('=')
+
+/** Pads the last block with zeros. @returns the number of bytes that the file has in this region */
+export function load({ file, size }: FileReading, position: number, buffer = content): number {
+  const wanted = Math.min(regionSize, size - position)
+  let length = 0
+  for (let count = 1; count > 0 && length < wanted; length += count)
+    count = fs.readSync(file, buffer, length, wanted - length, position + length)
+  buffer.fill(0, length, Math.ceil(wanted / blockSize) * blockSize)
+  return wanted
+}
+
+/** Copies the bytes, because another reading may use the buffers as soon as the caller waits. */
+function changesIn(position: number, length: number): ChangedBlocks[] {
+  const kindOf = (at: number): 'same' | 'zeros' | 'data' =>
+    at * blockSize >= length || present[at] === former[at] ? 'same' : present[at] === 0n ? 'zeros' : 'data'
+  const changes: ChangedBlocks[] = []
+  for (let first = 0, next = 1; first < blocksPerRegion; first = next++) {
+    const kind = kindOf(first)
+    if (kind === 'same') continue
+    while (kindOf(next) === kind) next++
+    const start = first * blockSize
+    const end = Math.min(next * blockSize, length)
+    const bytes = kind === 'data' ? Buffer.from(content.subarray(start, end)) : undefined
+    changes.push({ position: position + start, length: end - start, bytes })
+  }
+  return changes
+}
+
+/** Skips the regions of a very sparse file that are holes now, and were zeros before. */
+export async function regionsToRead(
+  { file, size, regions, signal }: FileReading,
+  before: BlockSums,
+): Promise<number[]> {
+  const [first, limit] = regions ?? [0, Infinity]
+  const end = Math.min(limit, Math.ceil(size / regionSize))
+  const within = (from: number, to: number): number[] => {
+    const start = Math.max(from, first)
+    return Array.from({ length: Math.min(to, end) - start }, (_, at) => start + at)
+  }
+  if (size < readableHolesMax || size - fs.fstatSync(file).blocks * 512 < readableHolesMax) return within(first, end)
+  const [ranges = ''] = await systemCalls([['ranges', pathOfDescriptor(file)]], signal)
+  const withData = [...ranges.matchAll(/(\d+) (\d+)/g)].flatMap(([, from, to]) =>
+    within(Math.floor(Number(from) / regionSize), Math.ceil(Number(to) / regionSize)),
+  )
+  const withFormerData = Object.keys(before).flatMap((region) => within(Number(region), Number(region) + 1))
+  return [...new Set([...withData, ...withFormerData])].sort((one, other) => one - other)
+}

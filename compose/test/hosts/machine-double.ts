@@ -1,0 +1,249 @@
+/** A login to a `ServerDouble`. The scripts are reduced to their effects and their refusals. `machine-contract.ts` compares the double with SSH. */
+import type { PortProbe } from 'rollcall-installer/lib/blocked-ports'
+import type { EntrySettings } from 'rollcall-installer/lib/entry-settings'
+import { Failure, fail } from 'rollcall-installer/lib/errors'
+import { checkJoinIp } from 'rollcall-installer/lib/join-ip'
+import type { AnswerTo, ArgumentsOf, Question } from 'rollcall-installer/lib/questions'
+import type { BackupDisk } from '../../deploy/src/cli/installation/backup-disk.ts'
+import type { FirewallChange, HostMachine, JoinRequest, Site } from '../../deploy/src/cli/installation/host-machine.ts'
+import { backupDiskAt } from './backup-disk.ts'
+import type { HostBench } from './host-bench.ts'
+import type { LaptopDouble } from './laptop-double.ts'
+import { managementToken } from './membership-double.ts'
+import type { ServerDouble } from './server-double.ts'
+
+export class MachineDouble implements HostMachine {
+  readonly label: string
+  readonly isLocal = false
+  readonly ports: PortProbe
+  readonly backups: BackupDisk
+  readonly server: ServerDouble
+  readonly #bench: HostBench
+  readonly #laptop: LaptopDouble
+
+  constructor(bench: HostBench, laptop: LaptopDouble, server: ServerDouble) {
+    this.#bench = bench
+    this.#laptop = laptop
+    this.server = server
+    this.label = `root@${server.name}`
+    this.backups = backupDiskAt(bench.rootOf(server.name), () => this.#transmit())
+    this.ports = {
+      listen: ({ address, published, host }) =>
+        this.run(() => {
+          if (!server.images) fail(`could not test the ports on ${this.label}: no image`)
+          server.listening = [...published, ...host].map((port) => `${address} ${port}`)
+        }),
+      stopListening: () => this.run(() => void server.listening.splice(0)).catch(() => {}),
+      closedPorts: (targets) => this.run(() => targets.filter(({ address, port }) => !this.#reaches(address, port))),
+    }
+  }
+
+  /** The connection can break before or after the effect. */
+  async run<T>(effect: () => T | Promise<T>): Promise<T> {
+    this.#transmit()
+    this.#bench.hasJustChecked = false
+    const result = await effect()
+    this.#transmit()
+    return result
+  }
+
+  examine() {
+    return this.run(() => this.server.facts)
+  }
+
+  checkRequirements() {
+    return this.run(() => {})
+  }
+
+  ask<Q extends Question>(question: Q, args: ArgumentsOf<Q>, token?: string): Promise<AnswerTo<Q> | undefined> {
+    const answer = () => {
+      this.#bench.hasJustChecked = ['can-spare', 'removal-risk'].includes(question)
+      return this.server.isAgentRunning ? this.#bench.membership.answer(question, args, token) : undefined
+    }
+    return this.run(answer).catch((error) => (error instanceof Failure ? undefined : Promise.reject(error)))
+  }
+
+  readFile(path: string) {
+    return this.run(() => fail(`could not read ${path} on ${this.label}: No such file or directory`))
+  }
+
+  installedImages() {
+    const { images } = this.server
+    return this.run(() => ({ version: images, names: images ? ['registry', 'registrator', 'network'] : [] }))
+  }
+
+  installPackages() {
+    return this.run(() => {
+      this.server.hasDocker = true
+    })
+  }
+
+  joinDockerGroup() {
+    return this.run(() => {})
+  }
+
+  changeFirewall(change: FirewallChange) {
+    return this.run(() => {
+      const { server } = this
+      if (!server.provided.firewall) throw new Error(`${server.name} has no firewall`)
+      if (change.action === 'open') server.allowsContainers = true
+      if (change.action === 'allow') for (const peer of change.peers) server.allowedPeers.add(peer)
+      if (change.action === 'delete') for (const peer of change.peers) server.allowedPeers.delete(peer)
+    })
+  }
+
+  addSettings(settings: Record<string, string>) {
+    return this.run(() => {
+      this.#requireFiles()
+      Object.assign(this.server.settings, settings)
+    })
+  }
+
+  join(request: JoinRequest, entry?: EntrySettings) {
+    return this.run(async () => {
+      const { server } = this
+      this.#requireFiles()
+      if (!server.images) fail(`scripts/join.sh failed on ${server.name}: no images`)
+      if (request.kind === 'create') await this.#create(request)
+      else if (request.kind === 'enter') await this.#enter(request)
+      else await this.#complete()
+      if (entry)
+        Object.assign(server.settings, { TRAEFIK: 'yes', ACME_EMAIL: entry.email, FLOATING_IP: entry.floatingIp })
+    })
+  }
+
+  switchOver(_site: Site, entry: EntrySettings) {
+    return this.join({ kind: 'complete', isSecure: true }, entry)
+  }
+
+  leave({ deletesData }: { deletesData: boolean }) {
+    return this.run(() => this.#bench.uninstall(this.server, deletesData))
+  }
+
+  unshownToken() {
+    return this.run(() => this.server.unshownToken)
+  }
+
+  deleteUnshownToken() {
+    return this.run(() => {
+      this.server.unshownToken = ''
+    })
+  }
+
+  createJoinToken(request: { managementToken: string; uses: number }) {
+    return this.run(() => {
+      const { joinTokens } = this.#requireLeader('create a join token', request.managementToken)
+      const token = `join-token-${joinTokens.size}`
+      joinTokens.set(token, request.uses)
+      return token
+    })
+  }
+
+  setAdmissionPort() {
+    return this.run(() => {})
+  }
+
+  removeLostHost({ name, managementToken: token }: { name: string; managementToken: string }) {
+    return this.run(async () => {
+      const member = this.#requireLeader(`remove ${name}`, token).members.get(name)
+      if (member?.isAlive() !== false) fail(`could not remove ${name} on ${this.label}: the host runs, or is unknown`)
+      await this.#bench.removeMember(name)
+    })
+  }
+
+  correctJoinAddresses(removed: string) {
+    return this.run(async () => {
+      const { settings } = this.server
+      const check = await checkJoinIp((question, args) => this.ask(question, args), settings, [removed])
+      if (check.state === 'outdated') settings.JOIN_IP = check.joinIp
+      return check
+    })
+  }
+
+  continueAlone() {
+    return this.run(() => this.#bench.continueWith(this.server))
+  }
+
+  bootMark() {
+    return this.run(() => `boot ${this.server.bootCount}`)
+  }
+
+  async startReboot() {
+    this.#transmit()
+    this.#bench.hasJustChecked = false
+    this.#bench.reboot(this.server)
+  }
+
+  reconnect() {
+    return this.run(() => {})
+  }
+
+  containerStates() {
+    return this.run(() =>
+      this.#bench
+        .engineOf(this.server.name)
+        .containers.filter(({ Labels }) => 'com.docker.compose.project' in Labels)
+        .map(({ name, isRunning }) => ({ name, state: isRunning ? ('running' as const) : ('stopped' as const) })),
+    )
+  }
+
+  #transmit(): void {
+    if (!this.#laptop.transmit() || !this.server.isUp)
+      fail(`could not run a command on ${this.label}: the SSH connection was lost`)
+  }
+
+  #requireFiles(): void {
+    if (!this.server.files) fail(`could not run a script on ${this.label}: No such file or directory`)
+  }
+
+  #requireLeader(task: string, token: string): HostBench['membership'] {
+    const { membership } = this.#bench
+    if (!this.server.isAgentRunning || !membership.hasQuorum) fail(`could not ${task} on ${this.label}: no leader`)
+    if (token !== managementToken) fail(`could not ${task} on ${this.label}: Permission denied`)
+    return membership
+  }
+
+  #reaches(address: string, port: string): boolean {
+    const isPublished = !port.startsWith('51820/') && !address.includes(':')
+    return [...this.#bench.servers.values()].some(
+      (other) =>
+        other.accepts(this.server, address, isPublished) &&
+        (other.listening.includes(`${address} ${port}`) ||
+          (other.isAgentRunning && other.settings.PUBLIC_IP === address && /^(830[01]|8501)\/tcp$/.test(port))),
+    )
+  }
+
+  async #create({ address, isInTunnel, isWitness }: JoinRequest & { kind: 'create' }): Promise<void> {
+    if (isInTunnel) throw new Error('the double has no tunnel')
+    if (this.#bench.membership.members.size > 0) throw new Error(`${this.server.name} creates a second cluster`)
+    this.server.unshownToken = managementToken
+    await this.#bench.admit(this.server, { address, joinAddress: '', isVoter: true, isWitness })
+  }
+
+  async #enter({ contact, joinToken, role }: JoinRequest & { kind: 'enter' }): Promise<void> {
+    if (contact.way !== 'direct') throw new Error('the double has no tunnel')
+    const { server } = this
+    const { members, joinTokens, hasQuorum } = this.#bench.membership
+    const refuse = (reason: string): never => fail(`scripts/join.sh failed on ${server.name}: ${reason}`)
+    const uses = joinTokens.get(joinToken) ?? 0
+    if (!this.#reaches(contact.memberAddress, '8501/tcp')) refuse(`cannot reach ${contact.memberAddress}`)
+    if (!hasQuorum) refuse('the cluster has no leader')
+    if (uses === 0) refuse('the join token is invalid')
+    if (members.has(server.name)) refuse('the name is taken')
+    joinTokens.set(joinToken, uses - 1)
+    await this.#bench.admit(server, {
+      address: contact.address,
+      joinAddress: contact.memberAddress,
+      isVoter: role.votes ?? true,
+      isWitness: role.isWitness,
+    })
+  }
+
+  /** A run with new images is an upgrade, which takes its turn. */
+  async #complete(): Promise<void> {
+    const { server } = this
+    if (!server.agent) throw new Error(`${server.name} is not a member`)
+    if (server.agent !== server.images) await this.#bench.upgrade(server, { transmit: () => this.#transmit() })
+    if (!this.#bench.membership.hasQuorum) fail(`scripts/join.sh failed on ${server.name}: no leader`)
+  }
+}
