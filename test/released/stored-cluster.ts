@@ -67,15 +67,15 @@ export class StoredCluster implements AsyncDisposable {
     return { host, ...(this.token !== undefined && { token: this.token }) }
   }
 
-  /** Starts all servers, and waits until each of them answers a consistent read. */
-  async start(): Promise<void> {
+  /** Starts the servers, and waits until each of them answers a consistent read. */
+  async start(hosts: readonly Host[] = this.hosts): Promise<void> {
     const peers = this.hosts.length > 1 ? [`-retry-join=${addressOf(1)}`, '-retry-interval=1s'] : []
     const tokens = `tokens { initial_management = "${this.token}" }`
     const hasAclBlock = this.token !== undefined && this.#layout !== 'secured-server'
     const acl = hasAclBlock ? [`-hcl=acl { enabled = true, default_policy = "allow", ${tokens} }`] : []
     const server = ['-server', `-bootstrap-expect=${this.hosts.length}`, '-dns-port=-1', '-enable-script-checks']
-    for (const host of this.hosts) host.start(...server, ...peers, ...acl)
-    for (const host of this.hosts) {
+    for (const host of hosts) host.start(...server, ...peers, ...acl)
+    for (const host of hosts) {
       await until(`a leader at ${host.name}`, () =>
         send(this.targetOf(host), 'GET /v1/catalog/nodes?consistent'),
       ).catch((cause) => {

@@ -1,8 +1,9 @@
 /** Today's build opens the data directories and the snapshot archive of every release, which `record-agents.ts` has recorded. */
-import assert from 'node:assert/strict'
+import assert from 'node:assert/strict'; 
 import { readFileSync } from 'node:fs'
 import { isDeepStrictEqual } from 'node:util'
 import { newestFormat } from '../../registry/src/format-versions.ts'
+import { run } from '../../registry/test/processes/cluster.ts'
 import { lost } from './differences.ts'
 import { recorded, recordedFile, releases } from './releases.ts'
 import { type Content, readContent, send, type Target } from './sample-data.ts'
@@ -50,6 +51,21 @@ for (const { commit, version } of releases) {
         assert.equal(await send(cluster.first, 'GET /v1/kv/new/host1?raw'), 'written')
       })
     }
+
+    it('one of three servers: is recovered alone, with the same keys and at the newest level', async () => {
+      const { token, content } = recorded(commit, 'agents/three-servers') as StoredContent
+      await using cluster = await StoredCluster.create('three-servers', token)
+      cluster.unpack(recordedFile(commit, 'agents/three-servers.tar.zst'))
+      const [survivor] = cluster.hosts
+      const { code, output } = await run(['recover', `-data-dir=${survivor.dataDir}`, '-yes'])
+      assert.equal(code, 0, output)
+      await cluster.start([survivor])
+      assert.equal(await send(cluster.first, 'PUT /v1/kv/new/host1'), 'true')
+      assert.equal(JSON.parse(await send(cluster.first, 'GET /v1/rollcall/levels')).Level, newestFormat)
+      const keys = Object.entries(content).filter(([request]) => request.includes('/v1/kv/'))
+      assert.notDeepEqual(keys, [])
+      await assertContent(cluster.first, Object.fromEntries(keys))
+    })
 
     it('snapshot archive: is restored with the same content', async () => {
       const { token, content } = recorded(commit, 'agents/archive') as StoredContent
