@@ -1,5 +1,5 @@
 /** Today's build opens the data directories and the snapshot archive of every release, which `record-agents.ts` has recorded. */
-import assert from 'node:assert/strict'; 
+import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { isDeepStrictEqual } from 'node:util'
 import { newestFormat } from '../../registry/src/format-versions.ts'

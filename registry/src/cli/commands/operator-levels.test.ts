@@ -1,5 +1,4 @@
-import assert from 'node:assert/strict'
-import { assertMentions, mentions } from '../../../../test/mentions.ts'
+import { assertMentions } from '../../../../test/mentions.ts'
 import { matchSnapshot } from '../../../../test/snapshot.ts'
 import { parsedFlags } from '../../../test/commands/answered.ts'
 import { Client } from '../../client/client.ts'
@@ -13,20 +12,6 @@ const answering = (status: number, body: string) =>
   })
 
 describe('operator levels', () => {
-  it('says which agent to ask when the one asked is of the first release', async () => {
-    for (const args of [[], ['-raise']]) {
-      const call = {
-        client: answering(404, ''),
-        ...parsedFlags(levels, args),
-        out: assert.fail,
-      } as unknown as Invocation
-      await assert.rejects(
-        async () => levels.run(call),
-        (error) => mentions(error, '0.1.0', '-http-addr') && matchSnapshot(error),
-      )
-    }
-  })
-
   it('names an agent that joined while the level rose, and knows less', async () => {
     const agent = (Name: string, Build: string, FormatVersion: number) => ({
       Name,

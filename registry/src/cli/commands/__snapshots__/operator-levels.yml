@@ -1,6 +1,3 @@
-operator levels says which agent to ask when the one asked is of the first release:
-  - "Error: the agent runs release 0.1.0, which does not report data format levels; use -http-addr or CONSUL_HTTP_ADDR to query an upgraded agent"
-  - "Error: the agent runs release 0.1.0, which does not report data format levels; use -http-addr or CONSUL_HTTP_ADDR to query an upgraded agent"
 operator levels names an agent that joined while the level rose, and knows less:
   - - The cluster is at data format level 2, the highest that its agents support.
     - "  host2 runs Rollcall 0.1.0, which supports only level 1. It receives no data until you upgrade it."

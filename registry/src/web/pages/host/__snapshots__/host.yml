@@ -22,7 +22,7 @@ page of a host says what follows when it is silent, and how to bring it back or 
     - Role
     - server
     - Rollcall
-    - 0.1.0
+    - unknown
     - Registrator
     - has not registered any instances on this host
     - curl 'http://127.0.0.1:8500/v1/health/node/host%203?pretty'

@@ -16,5 +16,5 @@ projects of hosts that send no report of containers have a page with their conta
     - host2 limited details
     - ✓ running db blog-db-1
     - Notes
-    - 'Health, exit codes, images and mounts on host1 and host2 are not known, because the containers have not been reported yet. If this lasts, check the registrator there.'
+    - Health, exit codes, images and mounts on host1 and host2 are not known, because the containers have not been reported yet. If this lasts, check the registrator there.
     - 'blog-web-1 on host1: a container with a custom DNS server cannot resolve the names of containers on other hosts. Remove "dns" from the service.'

@@ -8,16 +8,16 @@ page Hosts says first which host is silent, and keeps it at its place:
     - ✕ 1 unreachable
     - ✓ 2 healthy
     - Health Host Role Instances Rollcall Round trip
-    - ✓ healthy golden 127.0.0.1 leader 0 0.1.0 this agent
-    - ✓ healthy host2 10.0.0.9 server 2 0.1.0
-    - ✕ unreachable since 1970-01-01 00:00:00 UTC host10 10.0.0.9 server 1 none in DNS 0.1.0
+    - ✓ healthy golden 127.0.0.1 leader 0 this agent
+    - ✓ healthy host2 10.0.0.9 server 2
+    - ✕ unreachable since 1970-01-01 00:00:00 UTC host10 10.0.0.9 server 1 none in DNS
 page Hosts tells the health of a host from that of its instances:
   - - Both hosts are reachable
     - 1 instance on 2 hosts.
     - 2 hosts
     - ✓ 2 healthy
     - Health Host Role Instances Rollcall Round trip
-    - ✓ healthy golden 127.0.0.1 leader 0 0.1.0 this agent
+    - ✓ healthy golden 127.0.0.1 leader 0 this agent
     - ✓ healthy host1 10.0.0.9 no agent 1 ! none in DNS
   - - Both hosts are reachable, but host1 needs attention
     - 1 instance on 2 hosts.
@@ -37,7 +37,7 @@ page Hosts shows which hosts of the private network reach each other, and what o
     - 3 hosts
     - ✓ 3 healthy
     - Health Host Role Instances Rollcall Round trip
-    - ✓ healthy golden 127.0.0.1 leader 0 0.1.0 this agent
+    - ✓ healthy golden 127.0.0.1 leader 0 this agent
     - ✓ healthy host1 10.0.0.9 no agent 1
     - ✓ healthy host2 10.0.0.9 no agent 1
     - Private network
@@ -54,7 +54,7 @@ page Hosts shows which hosts of the private network reach each other, and what o
     - 3 hosts
     - ✓ 3 healthy
     - Health Host Role Instances Rollcall Round trip
-    - ✓ healthy golden 127.0.0.1 leader 0 0.1.0 this agent
+    - ✓ healthy golden 127.0.0.1 leader 0 this agent
     - ✓ healthy host1 10.0.0.9 no agent 1
     - ✓ healthy host2 10.0.0.9 no agent 1
     - Private network

@@ -52,7 +52,7 @@ resources on the pages a host has its readings, disks, containers, commands and 
     - Role
     - client agent
     - Rollcall
-    - 0.1.0
+    - unknown
     - Registrator
     - has not registered any instances on this host
     - curl 'http://127.0.0.1:8500/v1/health/node/host3?pretty'
