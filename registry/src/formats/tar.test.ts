@@ -24,6 +24,15 @@ describe('tar archives', () => {
     assert.match(`${execFileSync('tar', ['-tvf-'], { input })}`, /^-{10} /)
   })
 
+  it('keep large IDs of owners', async () => {
+    for (const id of [262_143, 296_608, 1_000_650_000]) {
+      const entry = privateTarEntry('secret', Buffer.from('x'), { uid: id, gid: id + 1 })
+      const input = await buffer(writeTar(readTar(writeTar([entry]))))
+      const listing = `${execFileSync('tar', ['-tvf-', '--numeric-owner'], { input })}`
+      assert.equal(listing.split(' ')[1], `${id}/${id + 1}`)
+    }
+  })
+
   it('pass on the failure of a content to the reader', async () => {
     async function* content() {
       yield Buffer.from('half')

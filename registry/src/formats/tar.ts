@@ -17,10 +17,12 @@ export interface NewTarEntry {
 
 /** The type bits of a file. They keep the library from replacing the mode 0 with its default. */
 const regularFile = 0o100000
+/** The library would replace a larger ID in a plain header with this ID. */
+const plainIdMax = 0o777777
 
 /** Reports a failure of `archive` at the place where its data ends. */
 export async function* readTar(archive: Iterable<Uint8Array> | AsyncIterable<Uint8Array>): AsyncGenerator<TarEntry> {
-  const parser = (await import('tar-stream')).extract()
+  const parser = (await import('tar-stream')).default.extract()
   let failure: unknown
   async function* input(): AsyncGenerator<Uint8Array> {
     try {
@@ -48,16 +50,20 @@ export async function* readTar(archive: Iterable<Uint8Array> | AsyncIterable<Uin
 
 /** Reads the contents at the pace of the archive's reader. */
 export async function* writeTar(entries: Iterable<NewTarEntry> | AsyncIterable<NewTarEntry>): AsyncGenerator<Buffer> {
-  const archive = (await import('tar-stream')).pack()
+  const archive = (await import('tar-stream')).default.pack()
   async function addEntries(): Promise<void> {
     for await (const { header, content } of entries) {
-      const entry = archive.entry({ ...header, mode: header.mode | regularFile })
+      const entry = archive.entry({ ...header, mode: header.mode | regularFile, pax: extensionOf(header) })
       await pipeline(content, entry as unknown as NodeJS.WritableStream)
     }
     archive.finalize()
   }
   addEntries().catch((error) => archive.destroy(error))
   yield* archive as AsyncIterable<Buffer>
+}
+
+function extensionOf({ uid = 0, gid = 0, pax }: NewTarEntry['header']): TarHeader['pax'] {
+  return Math.max(uid, gid) > plainIdMax ? { uid: String(uid), gid: String(gid), ...pax } : pax
 }
 
 /** An entry that only its owner can read. */
