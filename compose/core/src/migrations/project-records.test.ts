@@ -24,6 +24,15 @@ describe('a stored project record', () => {
     )
   })
 
+  it('gets that directory for the data of a service that has lost its containers', () => {
+    const web = { ...service, directory: '/home/shop' }
+    const db = { ...service, volumes: ['shop_rows'] }
+    assert.deepEqual(
+      migratedProject({ format: 1, ...recordWith({ web, db }) }),
+      recordWith({ web, db: { ...db, directory: '/home/shop' } }),
+    )
+  })
+
   it('gives no directory to a service that has yet to be deployed', () => {
     const record = recordWith({ web: { ...service, directory: '/home/shop' }, db: service })
     assert.deepEqual(migratedProject({ format: 3, ...record }), record)

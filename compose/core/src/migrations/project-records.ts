@@ -16,8 +16,12 @@ export function migratedProject({ format: _, ...record }: ProjectRecord & { form
 function withDirectories(record: ProjectRecord): ProjectRecord {
   const services = Object.entries(record.services)
   const identities = record.containers.flatMap(({ Labels }) => composeIdentity(Labels) ?? [])
-  if (identities.length === 0 || services.some(([, { directory }]) => directory !== undefined)) return record
+  if (identities.length === 0) return record
+  // A later release has given a directory only to the services with containers.
+  const isRewritten = services.some(([, { directory }]) => directory !== undefined)
   const located = services.map(([name, service]) => {
+    const hasData = service.volumes.length > 0 || Object.keys(service.paths).length > 0
+    if (service.directory !== undefined || (isRewritten && !hasData)) return [name, service]
     const identity = identities.find((each) => each.service === name) ?? identities[0]
     return [name, { ...service, directory: identity?.directory }]
   })
