@@ -34,6 +34,10 @@ import type { ProjectWithRevisions } from '../revisions/project-revisions.ts'
 import { jobsOf, keptHostnamesOf, ownerPlanOf, prepareHosts } from './host-plans.ts'
 import { type RunningUnit, runningUnits } from './running-units.ts'
 
+/** An owner of release 0.9.0 leaves its mark in the key after a failed handover of a service with labels. */
+const staleHandoverAdvice =
+  'If this message stays, run "docker rollcall failover" again, or "docker rollcall host upgrade".'
+
 export type ProjectWithFailover = ProjectWithRevisions & { failover: ProjectFailover }
 
 /** What the backups must know about the standbys. */
@@ -113,7 +117,7 @@ export class ProjectFailover {
           this.#observed([ownership.owner]).some((host) => hasRecoveryProcess(this.#deployment.state, host))
         )
           throw new Refusal(
-            `${ownership.owner} is handing ${unitTitle(assignment.members ?? [service])} over. Run the command again in a moment.`,
+            `${ownership.owner} is handing ${unitTitle(assignment.members ?? [service])} over. Run the command again in a moment.${assignment.members ? '' : ` ${staleHandoverAdvice}`}`,
           )
         const isStuck = ownership.isStarting && (ownership.reason !== '' || unobservedHosts.includes(ownership.owner))
         if (ownership.epoch > assignment.epoch && !isStuck)
