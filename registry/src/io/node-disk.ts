@@ -297,12 +297,8 @@ async function isFolder(path: string): Promise<boolean> {
 }
 
 export async function syncFolder(path: string): Promise<void> {
-  const handle = await open(path, 'r')
-  try {
-    await handle.sync()
-  } finally {
-    await handle.close()
-  }
+  await using handle = await open(path, 'r')
+  await handle.sync()
 }
 
 /**

@@ -57,12 +57,8 @@ function statsOf(file: string): BigIntStats | undefined {
 
 /** The root of an empty file system has `lost+found`. */
 export function hasEntries(path: string, ignored?: RegExp): boolean {
-  const directory = opendirSync(path)
-  try {
-    for (let entry = directory.readSync(); entry !== null; entry = directory.readSync())
-      if (entry.name !== 'lost+found' && !ignored?.test(entry.name)) return true
-    return false
-  } finally {
-    directory.closeSync()
-  }
+  using directory = opendirSync(path)
+  for (let entry = directory.readSync(); entry !== null; entry = directory.readSync())
+    if (entry.name !== 'lost+found' && !ignored?.test(entry.name)) return true
+  return false
 }

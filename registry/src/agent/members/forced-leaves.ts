@@ -22,8 +22,7 @@ export class ForcedLeaves {
 
   /** As `AgentApi.forceLeave`. @param prune also remove it from the members */
   async force(name: NodeName, prune: boolean, onlyWan: boolean): Promise<'stays' | undefined> {
-    const waiting = this.#waiters.get(name) ?? new Set()
-    this.#waiters.set(name, waiting)
+    const waiting = this.#waiters.getOrInsert(name, new Set())
     const { promise: stays, resolve } = Promise.withResolvers<'stays'>()
     const done = () => resolve('stays')
     waiting.add(done)

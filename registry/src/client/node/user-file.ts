@@ -141,19 +141,15 @@ async function writeInPlace(file: string, content: Content, isStream: boolean): 
     }
     return
   }
-  const handle = await open(file, constants.O_WRONLY | (isStream ? constants.O_APPEND : 0))
-  try {
-    let size = 0
-    for await (const piece of piecesOf(content)) {
-      await handle.writeFile(piece)
-      size += piece.length
-    }
-    if (isStream) return
-    await handle.truncate(size)
-    await handle.sync()
-  } finally {
-    await handle.close()
+  await using handle = await open(file, constants.O_WRONLY | (isStream ? constants.O_APPEND : 0))
+  let size = 0
+  for await (const piece of piecesOf(content)) {
+    await handle.writeFile(piece)
+    size += piece.length
   }
+  if (isStream) return
+  await handle.truncate(size)
+  await handle.sync()
 }
 
 /** Opens the file only when it is read. */

@@ -19,7 +19,7 @@ export function nameProblems(state: ClusterState): Problem[] {
       if (application !== undefined && (isByImage || markOf(service, 'newName') === undefined)) {
         // With names of images, `web1` and `web2` of one project are meant to be one service.
         const key = isByImage ? application.replace(/( of .*)\/.*/, '$1') : application
-        applications.set(service.name, (applications.get(service.name) ?? new Map()).set(key, service))
+        applications.getOrInsert(service.name, new Map()).set(key, service)
       }
       const [taken, alias] = [markOf(service, 'takenName'), markOf(service, 'sharedAlias')]
       if (taken !== undefined && !apart.has(`${taken} ${application}`)) apart.set(`${taken} ${application}`, service)

@@ -44,8 +44,7 @@ export function* searchSteps(api: AgentApi, words: string): Steps<SearchGroup[]>
   for (const instance of everyInstance(catalog)) {
     const service = withoutSecrets(instance.service)
     if (service.id === consulServiceId) continue
-    const tags = services.get(service.name) ?? new Set()
-    services.set(service.name, tags)
+    const tags = services.getOrInsertComputed(service.name, () => new Set())
     for (const tag of service.tags) tags.add(tag)
     if (!selected.has(service.name) && isSelected?.({ ...instance, service })) selected.add(service.name)
     const found = matchInstance(matcher, service)

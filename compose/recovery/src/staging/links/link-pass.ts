@@ -110,15 +110,11 @@ export class LinkPass {
   }
 
   async #subdirectoriesOf(path: string): Promise<string[]> {
-    const directory = fs.opendirSync(this.#placeOf(path), { encoding: 'latin1', bufferSize: 1024 })
+    using directory = fs.opendirSync(this.#placeOf(path), { encoding: 'latin1', bufferSize: 1024 })
     const names: string[] = []
-    try {
-      for (let entry = directory.readSync(); entry; entry = directory.readSync()) {
-        if (isTurnOver()) await nextTurn()
-        if (entry.isDirectory()) names.push(entry.name)
-      }
-    } finally {
-      directory.closeSync()
+    for (let entry = directory.readSync(); entry; entry = directory.readSync()) {
+      if (isTurnOver()) await nextTurn()
+      if (entry.isDirectory()) names.push(entry.name)
     }
     return names
   }

@@ -186,9 +186,8 @@ function* locationsOn(catalog: CatalogView, wanted: (node: Node) => boolean = ()
 function* namesOf(locations: Iterable<Location>): Generator<TaggedName[]> {
   const tags = new Map<string, Set<string>>()
   for (const { service } of locations) {
-    const known = tags.get(service.name) ?? new Set()
+    const known = tags.getOrInsertComputed(service.name, () => new Set())
     for (const tag of service.tags) known.add(tag)
-    tags.set(service.name, known)
     yield []
   }
   for (const [name, all] of tags) yield [[name, [...all]]]

@@ -38,7 +38,7 @@ async function names(call: EndpointCall): Promise<HttpResponse<NamesShape>> {
   for (const instances of view.catalogSnapshot().everyInstance()) {
     for (const { service } of instances) {
       const newName = markOf(service, 'newName')
-      if (newName !== undefined) renamed.set(service.name, (renamed.get(service.name) ?? new Set()).add(newName))
+      if (newName !== undefined) renamed.getOrInsert(service.name, new Set()).add(newName)
     }
   }
   return json(call, {

@@ -16,7 +16,7 @@ export function serviceData(name: string, instances: readonly Instance[], api: A
   const variables = new Set(instances.flatMap(({ service }) => markOf(service, 'variables')?.split(',') ?? []))
   for (const { service } of instances) {
     for (const [key, value] of Object.entries(service.meta ?? {})) {
-      values.set(key, (values.get(key) ?? new Set()).add(value))
+      values.getOrInsert(key, new Set()).add(value)
     }
   }
   const rows = [...values].slice(0, keysMax).map(([key, different]) => {
