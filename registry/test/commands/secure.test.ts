@@ -55,7 +55,6 @@ describe('the command secure', () => {
     let stage = 0
     const answers: Record<string, () => unknown> = {
       'GET /v1/rollcall/security': () => ({ Stage: stage, Target: stage, Obstacles: [], ClientsWithoutToken: [] }),
-      'GET /v1/rollcall/levels': () => ({ Level: 4, Newest: 4, Agents: [], Obstacles: [] }),
       'PUT /v1/rollcall/security': () => {
         stage = 4
         return {}
