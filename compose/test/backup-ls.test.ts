@@ -43,7 +43,7 @@ describe('backup ls', function () {
       PROJECT: 'shop',
       REACH: '12 hours',
       'KEEP-BACKUPS': '1y',
-      'SIZE ON HOSTS': '25 MB on host2',
+      'SIZE ON HOSTS': '24 MB on host2',
       'GROWTH PER DAY': '8 MB',
     })
     assert.equal((await summary('backup ls shop'))['GROWTH PER DAY'], '8 MB')

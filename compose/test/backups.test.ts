@@ -149,7 +149,8 @@ describe('backups', () => {
     matchSnapshot(
       (await type('backup now shop'))
         .replace(/\S+Z/g, 'TIME')
-        .replace(/[\d.]+ (s|MB)/g, 'N $1')
+        .replace(/[\d.]+ s/g, 'N s')
+        .replace(/[\d.]+ [kM]B/g, 'N MB')
         .split('\n')
         .filter((line) => line.startsWith('Backed'))
         .sort(),

@@ -3,7 +3,7 @@ backup rm deletes one backup everywhere, also without a recovery process, and re
     SERVICE TIME ARRIVED STORED ON NOTE
     db 2030-01-01T12:01:04Z 2030-01-01T12:01:24Z host1
     db 2030-01-01T12:01:04Z - s3:s3.invalid/backups
-    Deleted 1 backup of db from host1, and freed 1.0 GB.
+    Deleted 1 backup of db from host1, and freed 1 GB.
     Deleted 1 backup of db from s3:s3.invalid/backups.
 backup rm explains bad arguments:
   - backup rm requires --at, --before or --after, to choose the backups. See "docker rollcall --help"

@@ -31,7 +31,7 @@ move its plan names both places of a path, the port, and the command that runs t
   - |-
     Moving web of project web-shop_2 to host3:
       - Stop web-shop_2-web-1 on host2.
-      - Copy the path ./uploads (0 MB) from /var/lib/rollcall-projects/web-shop_2/files/uploads on host2 to /var/lib/rollcall-projects/web-shop_2/files/uploads on host3. The old copy stays under another name.
+      - Copy the path ./uploads (0 kB) from /var/lib/rollcall-projects/web-shop_2/files/uploads on host2 to /var/lib/rollcall-projects/web-shop_2/files/uploads on host3. The old copy stays under another name.
       - Start web-shop_2-web-1 on host3.
       - From now on, clients reach port 8080/tcp of web at the address of host3.
       - Edit the Compose file before the next `up`: web has the label rollcall.host=host2. Change the label rollcall.host.

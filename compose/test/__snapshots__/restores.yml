@@ -1,7 +1,7 @@
 a restore keeps the present data aside, and starts the same containers with the backup:
   - |-
     Restoring db of project shop on host2:
-      - Return the anonymous volume at /log and the volume shop_rows to the backup from TIME (N old, N). Later changes will be missing.
+      - Return the anonymous volume at /log and the volume shop_rows to the backup from TIME (N old, 8.1 kB). Later changes will be missing.
       - Stop shop-db-1 and shop-reader-1.
       - Keep the present content of the anonymous volume at /log and the volume shop_rows on host2 under another name.
       - Start the containers again.
@@ -17,7 +17,7 @@ a restore keeps the present data aside, and starts the same containers with the 
 a restore works while the host is gone, and the returning host removes its container without another upload:
   - |-
     Restoring db of project shop on host1:
-      - Return the anonymous volume at /log and the volume shop_rows to the backup from TIME (N old, N). Later changes will be missing.
+      - Return the anonymous volume at /log and the volume shop_rows to the backup from TIME (N old, 8.1 kB). Later changes will be missing.
       - If host2 returns, remove shop-db-1 from host2, and keep the data there under another name. If host2 has failed permanently, run "docker rollcall abandon host2" afterwards.
       - Create shop-db-1 on host1 from revision 1.
       - Edit the Compose file before the next `up`: db has the label rollcall.host=host2. Change the label rollcall.host.

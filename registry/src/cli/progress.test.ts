@@ -34,13 +34,13 @@ describe('progress', () => {
     const { line, after, written } = terminal()
     const result = await line.show('Importing', { unit: 'keys', total: 100_000 }, async ({ add }) => {
       assert.equal(after(0.9), '')
-      assert.equal(after(0.1), `${begin}Importing: 1 s${end}`)
+      assert.equal(after(0.1), `${begin}Importing: 1 second${end}`)
       add(1_000)
       const early = after(1)
       assertMentions(early, begin, '1,000', '100,000', '1%', '3 min', end)
       add(49_000)
       const half = after(2)
-      assertMentions(half, begin, '50,000', '100,000', '50%', '4 s', end)
+      assertMentions(half, begin, '50,000', '100,000', '50%', '4 seconds', end)
       matchSnapshot([early, half])
       written.length = 0
       return 'done'
@@ -66,9 +66,9 @@ describe('progress', () => {
     await line.show('Saving', {}, async ({ counted }) => {
       async function* pieces() {
         yield new Uint8Array(420_000)
-        assert.equal(after(2), `${begin}Saving: 420 kB, 2 s${end}`)
+        assert.equal(after(2), `${begin}Saving: 420 kB, 2 seconds${end}`)
         yield new Uint8Array(12_000_000)
-        assert.equal(after(1), `${begin}Saving: 12 MB, 3 s${end}`)
+        assert.equal(after(1), `${begin}Saving: 12 MB, 3 seconds${end}`)
       }
       for await (const _ of counted(pieces()));
     })
@@ -83,7 +83,7 @@ describe('progress', () => {
       assert.deepEqual(written, [`${begin}${end}`])
       assert.equal(after(1), '')
       line.makeWay(true)
-      assert.equal(after(1), `${begin}Reading: 4 s${end}`)
+      assert.equal(after(1), `${begin}Reading: 4 seconds${end}`)
     })
   })
 

@@ -1,5 +1,4 @@
 /** How long something took, or how long ago something was, as people say it. Also runs in browsers. */
-import { count } from './counts.ts'
 
 const units = [
   [86_400_000, 'day'],
@@ -10,5 +9,6 @@ const units = [
 /** Such as `90 seconds` or `3 days`: rounded down, in the largest unit of which there are at least two. */
 export function ageText(millis: number): string {
   const [length, name] = units.find(([each]) => millis >= 2 * each) ?? [1000, 'second']
-  return count(Math.floor(Math.max(0, millis) / length), name)
+  const number = Math.floor(Math.max(0, millis) / length)
+  return `${number} ${name}${number === 1 ? '' : 's'}`
 }

@@ -6,10 +6,15 @@ const sizes = [
 ] as const
 
 /** A size in decimal units, as disks are sold: `1.2 GB`, `350 MB`, `0 kB`. */
-export function sizeText(bytes: number): string {
+export const sizeText = (bytes: number): string => roundedSize(bytes, Math.floor)
+
+/** Rounded up, so that the room which a message asks for is enough. */
+export const neededSizeText = (bytes: number): string => roundedSize(bytes, Math.ceil)
+
+function roundedSize(bytes: number, round: (number: number) => number): string {
   const [unit, name] = sizes.find(([unit]) => bytes >= unit) ?? sizes[3]
   const number = bytes / unit
-  return `${number < 10 ? Math.floor(number * 10) / 10 : Math.floor(number)} ${name}`
+  return `${number < 10 ? round(bytes / (unit / 10)) / 10 : round(number)} ${name}`
 }
 
 /** A size in binary units, as Docker reads and shows memory limits: `512 MiB`, `3.8 GiB`. */

@@ -3,7 +3,7 @@
 import { hash } from 'node:crypto'
 import fs from 'node:fs'
 import { posix } from 'node:path'
-import { sizeText } from 'registry/size-text'
+import { neededSizeText, sizeText } from 'registry/size-text'
 import { isWithin } from 'rollcall-core/files/byte-paths'
 import { dataKeyOf, type Snapshot } from 'rollcall-core/model/backups/snapshots'
 import { messageOf } from 'rollcall-core/model/errors'
@@ -200,7 +200,7 @@ export async function requireSpace(
     const usable = usableSpace(root + existing)
     if (needed > usable)
       throw new NoRoomForRestore(
-        `the backup needs ${sizeText(needed)} in ${mountPoint} on ${host}, which can spare only ${sizeText(usable)}. Free some space, or choose another host with --host`,
+        `the backup needs ${neededSizeText(needed)} in ${mountPoint} on ${host}, which can spare only ${sizeText(usable)}. Free some space, or choose another host with --host`,
       )
   }
 }

@@ -1,6 +1,6 @@
 /** Tells whether the standby's disks can hold a round. Counts blocks and inodes, because a small file takes a whole block and an inode. */
 import fs from 'node:fs'
-import { sizeText } from 'registry/size-text'
+import { neededSizeText, sizeText } from 'registry/size-text'
 import type { RecoveryContext } from '../host/context.ts'
 import { placeOf } from '../moves/survey.ts'
 import { reserveOf } from '../system/programs.ts'
@@ -68,7 +68,7 @@ function shortageOnDisk(
   const usable = usableSpace(path)
   const borrowable = Math.min(stats.bavail * stats.bsize, reserveOf(stats)) / 2
   if (bytes > usable + Math.min(need.freedBytes + need.freedEntries * entrySize, borrowable))
-    return `the mirror needs ${sizeText(bytes)} ${where()}, which has only ${sizeText(usable)} free beyond its reserve of ${sizeText(reserveOf(stats))}. ${remedyOn(host)}`
+    return `the mirror needs ${neededSizeText(bytes)} ${where()}, which has only ${sizeText(usable)} free beyond its reserve of ${sizeText(reserveOf(stats))}. ${remedyOn(host)}`
   // btrfs has no limit.
   if (stats.files === 0) return undefined
   const inodeReserve = inodeReserveOf(stats)

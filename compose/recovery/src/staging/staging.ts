@@ -2,7 +2,7 @@
 import fs from 'node:fs'
 import { posix } from 'node:path'
 import type { Millis } from 'registry/model'
-import { sizeText } from 'registry/size-text'
+import { neededSizeText, sizeText } from 'registry/size-text'
 import { isWithin } from 'rollcall-core/files/byte-paths'
 import type { BackupJob } from 'rollcall-core/model/backups/recovery-plan'
 import type { ContainerDetails } from 'rollcall-core/model/docker-shapes'
@@ -302,7 +302,7 @@ export class Stagings {
     const usable = usableSpace(directory)
     if (needed <= usable) return usable
     throw new CopiesDoNotFit(
-      `the temporary copy needs ${sizeText(needed)} in ${placeOf(root, directory.slice(root.length)).mountPoint} on ${host}, which can spare only ${sizeText(usable)}. Free some space`,
+      `the temporary copy needs ${neededSizeText(needed)} in ${placeOf(root, directory.slice(root.length)).mountPoint} on ${host}, which can spare only ${sizeText(usable)}. Free some space`,
       copies,
     )
   }

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs'
 import type { BackupNotice } from 'registry/backup-reports'
 import type { Millis } from 'registry/model'
-import { sizeText } from 'registry/size-text'
+import { neededSizeText } from 'registry/size-text'
 import type { RecoveryContext } from '../host/context.ts'
 import { type Demand, type Disk, lackOf, reserveAgainst, sum } from '../model/room-shares.ts'
 import { resumeSpace } from './receiver.ts'
@@ -76,7 +76,7 @@ export class Room {
     if (refusal !== undefined)
       notices.push({
         kind: 'full',
-        text: `${host} lacks room, and refuses the backups of ${project}, which need about ${sizeText(refusal.needed)}. ${remedies}`,
+        text: `${host} lacks room, and refuses the backups of ${project}, which need about ${neededSizeText(refusal.needed)}. ${remedies}`,
       })
     if (thinnedAt !== undefined && Math.abs(now() - thinnedAt) < thinnedNoticeDuration)
       notices.push({

@@ -45,7 +45,7 @@ services shows the instances of one, with the reason why some do not answer:
     - web.service.consul
     - ""
     - Host   Address       Instance  Health
-    - "host1  [fd00::1]:80  web-1     in maintenance for 1 hour: new disk"
+    - "host1  [fd00::1]:80  web-1     in maintenance for 60 minutes: new disk"
 services names others for an unknown one, and ends with 2:
   - - There is no service named wbe. Did you mean web?
     - "If the container is running, run this on its host to see why it is not registered: registrator explain CONTAINER"

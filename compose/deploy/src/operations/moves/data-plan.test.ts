@@ -121,7 +121,7 @@ describe('the plan for the data of a move', () => {
       content: { bytes, inodes, isSource: false, digest: '' },
     })
     assert.deepEqual(spaceConflicts('new', [copy(6e8, 1), copy(6e8, 1e6, { device: 2, freeInodes: null })]), [])
-    assertMentions(`${spaceConflicts('new', [copy(6e8, 1), copy(6e8, 1)])}`, '1.3 GB', '1.0 GB')
+    assertMentions(`${spaceConflicts('new', [copy(6e8, 1), copy(6e8, 1)])}`, '1.3 GB', '1 GB free')
     assertMentions(`${spaceConflicts('new', [copy(1, 2000)])}`, '2100 inodes')
   })
 })

@@ -3,7 +3,7 @@
 import { posix } from 'node:path'
 import { isNeverData } from 'registry/data-paths'
 import { shellWord } from 'registry/shell-word'
-import { sizeText } from 'registry/size-text'
+import { neededSizeText, sizeText } from 'registry/size-text'
 import { dataKindOf, isLocalFuse, isNetworkFileSystem, updatesCtime } from 'rollcall-core/model/data-kinds'
 import type { DataMode } from 'rollcall-core/model/data-modes'
 import { deviceOf, hostLogs, sharedWithHost } from 'rollcall-core/model/data-places'
@@ -265,7 +265,7 @@ export function spaceConflicts(target: string, copies: readonly { to: Place; con
     const lack = (need: unknown, free: unknown) => [
       `the data needs ${need} in ${mountPoint} on ${target}, which has ${free} free.`,
     ]
-    if (needed('bytes') > freeBytes) return lack(sizeText(needed('bytes')), sizeText(freeBytes))
+    if (needed('bytes') > freeBytes) return lack(neededSizeText(needed('bytes')), sizeText(freeBytes))
     return needed('inodes') > (freeInodes ?? Infinity) ? lack(`${needed('inodes')} inodes`, freeInodes) : []
   })
 }

@@ -11,7 +11,7 @@
   - Restart the agent with a different -recursor, or replace -recursor with -resolv-file=/etc/resolv.conf. If you set up this host with scripts/join.sh, remove RECURSOR from compose/.env and run the script again.
   - the agent forwards external DNS queries to the host's DNS servers, but gets no response
 "the checks of doctor host: clocks apart, few open files, a folder of another user, an API that is open to all":
-  - - "this host's clock differs from the clocks of the other servers: host2 60 min behind, host3 60 min behind"
-    - "some clocks differ from this host's clock: host2 10 s ahead"
+  - - "this host's clock differs from the clocks of the other servers: host2 60 minutes behind, host3 60 minutes behind"
+    - "some clocks differ from this host's clock: host2 10 seconds ahead"
 "the checks of doctor host: an API that is open to the internet is a fault, and in a private network the default":
   - anyone who can reach 203.0.113.7 on port 8500 can read and change everything through the HTTP API

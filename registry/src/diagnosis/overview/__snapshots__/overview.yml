@@ -162,13 +162,13 @@ the answers of the overview account for a stale backup:
     - "           Without host3, blog-db may be down (the standby host2 may lack a"
     - "             usable backup)."
     - Backups    1 backup needs attention
-    - "           blog-db: 1 hour ago, backup to host2 is overdue"
+    - "           blog-db: 60 minutes ago, backup to host2 is overdue"
 the answers of the overview account for a stale backup whose task is new:
   - - Host loss  Might not survive the loss of host3
     - "           Without host3, blog-db may be down (the standby host2 may lack a"
     - "             usable backup)."
     - Backups    1 backup needs attention
-    - "           blog-db: 1 hour ago, waiting for a new backup"
+    - "           blog-db: 60 minutes ago, waiting for a new backup"
 the answers of the overview account for a damaged backup:
   - - Host loss  Might not survive the loss of host3
     - "           Without host3, blog-db may be down (the standby host2 may lack a"

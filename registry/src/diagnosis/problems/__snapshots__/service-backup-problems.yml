@@ -10,7 +10,7 @@ the backups of services are no problem while they succeed, and neither is data w
     - All events of containers
 the backups of services are a notified problem and a metric if they fail, are overdue or cannot be verified:
   - - "The backup of my_shop-db to host3 has failed. On host2: the disk of host3 is full. The last backup on host3 was 5 minutes ago. $ docker rollcall backup now my_shop db"
-    - The backup of my_shop-db to host3 is overdue. The container rollcall-recovery on host2 is stopped or still busy. The last backup on host3 was 1 hour ago. host2$ docker logs --tail 20 rollcall-recovery
+    - The backup of my_shop-db to host3 is overdue. The container rollcall-recovery on host2 is stopped or still busy. The last backup on host3 was 91 minutes ago. host2$ docker logs --tail 20 rollcall-recovery
     - "The backup of my_shop-db on host3 cannot be verified. On host3: restic found a damaged pack. The last successful verification on host3 was 5 minutes ago. host3$ docker logs --tail 20 rollcall-recovery"
 the backups of services are a notified problem if a repository has vanished:
   - - Earlier backups of my_shop-db on host3 have vanished. The repository is gone. Check the disk or bucket. To accept the loss, make a backup. $ docker rollcall backup now my_shop
