@@ -142,7 +142,8 @@ function environment(): Record<string, string[]> {
     'gm',
   )
   const usedIn = (folder: string) => {
-    const code = codeIn(folder)
+    // The recordings count the plugin as a part of the registrator.
+    const code = folder === 'registrator/src' ? codeIn(folder, ...composeFolders) : codeIn(folder)
     // Destructured ones: `const { CONSUL_HTTP_AUTH: basic = '' } = environment`.
     const patterns = all(/\{([^{}]*)\}(?: = (?:process\.)?env|: Environment)/g, code).join()
     const inShell =
