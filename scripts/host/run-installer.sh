@@ -37,7 +37,13 @@ run_with_images
 output=$(sh "$root/scripts/host/requirements.sh" 2>&1) || fail "$output"
 echo "${script%.sh}: getting an image with Node, which runs this script"
 if [[ -e $root/images.tar.gz ]]; then
+  former_images=$(docker image ls --no-trunc --format '{{.Repository}} {{.ID}}' 'rollcall/*:latest')
   docker load -q -i "$root/images.tar.gz" >/dev/null || fail "Docker could not load $root/images.tar.gz (see above); unpack the release archive again"
+  image=$(docker image inspect --format '{{.Id}}' rollcall/registrator)
+  bash "$root/scripts/host/copy-node.sh" "$image" "$copy" || true
+  # The installer may still refuse the upgrade, so the former images get their names back.
+  while read -r name id; do [[ -z $name ]] || docker tag "$id" "$name" || true; done <<<"$former_images"
+  run_with_copy "$copy"
 else
   docker pull -q "$base" >/dev/null ||
     fail "could not pull the image $base (see above). If this host has no internet access, install from a release archive (docs/guides/install.md)"

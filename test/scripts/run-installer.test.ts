@@ -1,6 +1,6 @@
 /** Which Node runs the installer. Stand-ins report their version, and say so if they are chosen. */
 import assert from 'node:assert/strict'
-import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { JoinStandIn } from './join-stand-in.ts'
 
 describe("the installer's Node", () => {
@@ -28,5 +28,23 @@ describe("the installer's Node", () => {
     installNode('image', '26.1.0')
     const answers = `"image inspect"*) echo sha256:1 ;; "run "*) tar -c -C ${host.path('image')} node ;;`
     assert.equal(host.run({ answers }).output, 'runs on 26.1.0\n')
+  })
+
+  it('comes from the release archive, and the former images keep their names until the installer has decided', () => {
+    installNode('bin', '24.21.0')
+    installNode('image', '26.1.0')
+    writeFileSync(host.path('images.tar.gz'), '')
+    const loaded = host.path('loaded')
+    const answers = `"image ls"*) echo rollcall/registry sha256:old ;;
+      "load "*) touch ${loaded} ;;
+      "image inspect"*) [ -e ${loaded} ] && echo sha256:new || exit 1 ;;
+      "tag "*) echo "$*" >>${loaded} ;;
+      "run "*sha256:new*) tar -c -C ${host.path('image')} node ;;`
+    try {
+      assert.equal(host.run({ answers }).output.split('\n').at(-2), 'runs on 26.1.0')
+      assert.equal(readFileSync(loaded, 'utf8'), 'tag sha256:old rollcall/registry\n')
+    } finally {
+      rmSync(host.path('images.tar.gz'))
+    }
   })
 })

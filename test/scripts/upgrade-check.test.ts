@@ -23,6 +23,8 @@ describe("the upgrade's check", () => {
     'an old host that returns to a current cluster': clusterOf(['0.6.0', '0.9.0', '0.10.0']),
     'a host that is upgraded already': clusterOf(['0.10.0', '0.9.0', '0.8.0']),
     'a server that gossip has forgotten': clusterOf(['0.9.0', '0.9.0', ' none']),
+    'one of two old hosts that return to an upgraded cluster': clusterOf(['0.8.0', '0.8.0', '0.10.0']),
+    'a new cluster whose leader has yet to raise the level': clusterOf(['0.9.0 failed', '0.10.0', '0.10.0'], 1),
     'a stopped cluster': undefined,
     'the last hosts of a stopped cluster': clusterOf(['0.7.0 failed', '0.7.0 failed', '0.10.0', '0.10.0', '0.10.0']),
   }))
@@ -76,5 +78,13 @@ describe('scripts/join.sh and a cluster from before 0.9.0', () => {
     assert.equal(code, 1)
     assertMentions(errors, 'host2 runs Rollcall 0.8.0', '62e6ff09', 'The installation was undone')
     assert.equal(file, undefined)
+  })
+
+  it('undoes nothing on a former member, which may still have mirrors', () => {
+    const answers = toldThrough('exec', oldMembers)
+    const { code, errors } = host.run({ file: settings, words: '10.0.78.9', answers })
+    assert.equal(code, 1)
+    assertMentions(errors, 'host2 runs Rollcall 0.8.0', 'scripts/leave.sh')
+    assert.doesNotMatch(errors, /undone/)
   })
 })

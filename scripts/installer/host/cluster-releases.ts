@@ -15,11 +15,17 @@ export async function checkReleases(
   names: readonly string[],
   members: readonly string[],
 ): Promise<void> {
-  const cluster = (agent && (await askCluster(agent, 'releases', {}))) || (await askMembers(members))
+  const cluster = (agent && (await askAgent(agent))) || (await askMembers(members))
   for (const name of names) {
     const obstacle = upgradeObstacle(cluster, name)
     if (obstacle) fail(obstacle)
   }
+}
+
+/** With the agent's token, or else with the user's token. */
+async function askAgent(agent: string): Promise<ClusterReleases | undefined> {
+  const token = process.env.CONSUL_HTTP_TOKEN
+  return (await askCluster(agent, 'releases', {})) ?? (token ? askCluster(agent, 'releases', {}, token) : undefined)
 }
 
 /** The requests have no token, so a cluster that requires tokens does not answer. */

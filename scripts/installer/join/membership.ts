@@ -74,7 +74,10 @@ export async function leaveOutdatedCluster(plan: JoinPlan): Promise<void> {
   if (cluster === undefined) return
   const obstacle = upgradeObstacle({ ...cluster, agents: cluster.agents.filter((each) => each.name !== name) }, name)
   if (obstacle === undefined) return
-  const outcome = (await undoInstallation(plan)) || 'To remove this host from the cluster, run scripts/leave.sh --purge'
+  // A former member may still have mirrors and other data, which the undo would delete.
+  const isNew = plan.formerSettings === undefined
+  const outcome =
+    (isNew && (await undoInstallation(plan))) || 'To remove this host from the cluster, run scripts/leave.sh'
   fail(`${obstacle}.\n${outcome}`)
 }
 

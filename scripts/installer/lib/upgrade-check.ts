@@ -28,8 +28,13 @@ export function upgradeObstacle(cluster: ClusterReleases | undefined, host: stri
   const outdated = agents.filter(
     ({ version, status }) => isTooOld(version) && (status === 'alive' || upgraded.length === 0),
   )
-  const hasCurrentHost = agents.some(({ version, status }) => !isTooOld(version) && status === 'alive')
-  const hasLevel = cluster.level >= previousRelease.level
+  const running = agents.filter(({ status }) => status === 'alive')
+  const hasCurrentHost = running.some(({ version }) => !isTooOld(version))
+  // A leader of this release raises the level by itself, a moment after its election.
+  const raisesLevel = running.length > 0 && running.every((agent) => upgraded.includes(agent))
+  const hasLevel = cluster.level >= previousRelease.level || raisesLevel
+  // Nobody can take a cluster with upgraded hosts through the previous release.
+  if (hasLevel && upgraded.length > 0 && outdated.some(({ name }) => name === host)) return undefined
   const returningHost = hasLevel && hasCurrentHost && outdated.length === 1 ? outdated[0]?.name : undefined
   if (hasLevel && (outdated.length === 0 || returningHost === host)) return undefined
 
