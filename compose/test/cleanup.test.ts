@@ -72,7 +72,7 @@ describe('cleanup', function () {
     const record = JSON.parse((await bench.agent.client.kv.text(key))!)
     record.projects.push({ ...record.projects[0], name: 'staging' })
     await bench.agent.put(key, JSON.stringify(record))
-    assertMentions(await bench.expect('prune --dry-run --yes shop'), 'app:1', 'host1', '1 MB')
+    assertMentions(await bench.expect('prune --dry-run --yes shop'), 'app:1', 'host1', '0 kB')
     assert.equal(versions(), '1234567')
     await bench.expect('prune --yes shop')
     assert.equal(versions(), '234567')

@@ -4,7 +4,8 @@ import { join } from 'node:path'
 import { previousRelease } from '../released/releases.ts'
 import { allFiles, root } from './source.ts'
 
-const source = /^(.*\/src\/|scripts\/(installer|host|packages)\/|scripts\/[\w-]+\.sh$|compose\/(image\/|Dockerfile|[\w-]+\.yml$))/
+const source =
+  /^(.*\/src\/|scripts\/(installer|host|packages)\/|scripts\/[\w-]+\.sh$|compose\/(image\/|Dockerfile|[\w-]+\.yml$))/
 const notSource = /\.test\.ts$|\/__snapshots__\/|\.md$|^(test|dist)\//
 
 /** Only these files may know a release before the previous release. */

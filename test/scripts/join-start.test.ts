@@ -61,7 +61,8 @@ describe('scripts/join.sh starts the containers', () => {
   })
 
   it('a host that the cluster refuses is told why, and what to do', () => {
-    const reason = 'Failed to join 10.0.78.9:8301: the name "host1" is taken: 10.0.78.9:8301 has it [name-taken 10.0.78.9:8301]'
+    const reason =
+      'Failed to join 10.0.78.9:8301: the name "host1" is taken: 10.0.78.9:8301 has it [name-taken 10.0.78.9:8301]'
     const log = `    2026/12/21 16:53:26 [WARN] agent: Join failed: 1 error occurred: | * ${reason}, retrying in 16s`
     const { code, output, errors } = run(
       `${agentSays('await-member', { state: 'connected', servers: 3, expectedServers: 3 })} logs*) echo '${log}' ;;`,

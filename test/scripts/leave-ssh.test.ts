@@ -16,10 +16,7 @@ describe('scripts/leave.sh removes other hosts over SSH', () => {
     existsSync(host.path('calls')) ? readFileSync(host.path('calls'), 'utf8').trim().split('\n') : []
   const install = (name: string, more = '') => {
     mkdirSync(host.path(`${name}'s folder/scripts`), { recursive: true })
-    host.program(
-      `${name}'s folder/scripts/leave.sh`,
-      `echo $HOST leaves "$@" >>"$TMPDIR/calls"; ${more}`,
-    )
+    host.program(`${name}'s folder/scripts/leave.sh`, `echo $HOST leaves "$@" >>"$TMPDIR/calls"; ${more}`)
   }
 
   beforeEach(() => {
