@@ -6,6 +6,8 @@ const adapters = [
   /^registry\/src\/io\/node(-\w+)*\.ts$/,
   // Keys are random by nature, and Node parses certificates. No files, no clock.
   /^registry\/src\/certificates\/(certificate-(authority|facts)|name-constraints|x509)\.ts$/,
+  // The library takes the time of an entry as a Date.
+  /^registry\/src\/formats\/tar\.ts$/,
   /^registry\/src\/http\/server\//,
   /^registry\/src\/dns\/(server|recursors\/(recursor-client|resolv-files))\.ts$/,
   /^registry\/src\/(cli|daemon|config|client\/node)\//,

@@ -24,6 +24,12 @@ describe('tar archives', () => {
     assert.match(`${execFileSync('tar', ['-tvf-'], { input })}`, /^-{10} /)
   })
 
+  it('have the given time, so that the same input gives the same bytes', async () => {
+    const entry = { ...privateTarEntry('file', Buffer.from('x')), modifiedAt: 86_400_000 }
+    const input = await buffer(writeTar([entry]))
+    assert.match(`${execFileSync('tar', ['-tvf-', '--utc', '--full-time'], { input })}`, / 1970-01-02 00:00:00 /)
+  })
+
   it('keep large IDs of owners', async () => {
     for (const id of [262_143, 296_608, 1_000_650_000]) {
       const entry = privateTarEntry('secret', Buffer.from('x'), { uid: id, gid: id + 1 })

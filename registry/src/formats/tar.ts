@@ -13,6 +13,8 @@ export interface TarEntry {
 export interface NewTarEntry {
   header: Pick<TarHeader, 'name' | 'size' | 'mode'> & Partial<TarHeader>
   content: Iterable<Uint8Array> | AsyncIterable<Uint8Array>
+  /** In milliseconds since 1970. Default: the header's time, or else the present time. */
+  modifiedAt?: number
 }
 
 /** The type bits of a file. They keep the library from replacing the mode 0 with its default. */
@@ -52,8 +54,14 @@ export async function* readTar(archive: Iterable<Uint8Array> | AsyncIterable<Uin
 export async function* writeTar(entries: Iterable<NewTarEntry> | AsyncIterable<NewTarEntry>): AsyncGenerator<Buffer> {
   const archive = (await import('tar-stream')).default.pack()
   async function addEntries(): Promise<void> {
-    for await (const { header, content } of entries) {
-      const entry = archive.entry({ ...header, mode: header.mode | regularFile, pax: extensionOf(header) })
+    for await (const { header, content, modifiedAt } of entries) {
+      const mtime = modifiedAt === undefined ? header.mtime : new Date(modifiedAt)
+      const entry = archive.entry({
+        ...header,
+        ...(mtime && { mtime }),
+        mode: header.mode | regularFile,
+        pax: extensionOf(header),
+      })
       await pipeline(content, entry as unknown as NodeJS.WritableStream)
     }
     archive.finalize()

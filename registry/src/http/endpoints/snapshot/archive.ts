@@ -64,9 +64,9 @@ async function* files(state: ArchivedState, packing: Compression): AsyncGenerato
   const metaSum = packing.sha256()
   metaSum.update(metaBytes)
   const sums = Buffer.from(`${metaSum.hex()}  meta.json\n${stateSum.hex()}  state.bin\n`)
-  yield privateTarEntry('meta.json', metaBytes)
-  yield { header: { name: 'state.bin', size, mode: 0o600 }, content: pieces() }
-  yield privateTarEntry('SHA256SUMS', sums)
+  yield { ...privateTarEntry('meta.json', metaBytes), modifiedAt: at }
+  yield { header: { name: 'state.bin', size, mode: 0o600 }, content: pieces(), modifiedAt: at }
+  yield { ...privateTarEntry('SHA256SUMS', sums), modifiedAt: at }
 }
 
 /**
