@@ -48,7 +48,7 @@ function isNewer(one: Backup, other: Backup, now: Millis): boolean {
   if (one.otherCluster !== other.otherCluster)
     return one.otherCluster === undefined || (other.otherCluster !== undefined && one.at > other.at)
   if (one.counter === undefined && other.counter === undefined) return one.at > other.at
-  // A backup without a counter is the newer backup only if both its epoch and its time say so.
+  // A backup without a counter is newer only if it has both a higher epoch and a later time.
   if (one.counter === undefined) return one.epoch > other.epoch && one.at > other.at && one.at <= now + clockTolerance
   if (other.counter === undefined) return !isNewer(other, one, now)
   const isAhead = newestFirst(one, other) < 0

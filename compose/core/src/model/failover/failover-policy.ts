@@ -25,7 +25,7 @@ export const isInUnit = (labels: Labels): boolean => labels[unitLabel] === 'true
 /** Whether the container must never run on two hosts. */
 export const isFenced = (labels: Labels): boolean => isExclusive(labels) || isInUnit(labels)
 
-/** Whether the service asks to be a unit of its own. @param isDefault whether ROLLCALL_FAILOVER is set */
+/** Whether failover is enabled for this single service. @param isDefault whether ROLLCALL_FAILOVER is set */
 export function asksForOwnFailover(labels: Labels = {}, isDefault = false): boolean {
   const value = labels[failoverLabel]
   return value === undefined ? isDefault : isExclusive(labels) || typedTruth(value).value === true

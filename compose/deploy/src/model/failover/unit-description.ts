@@ -25,7 +25,7 @@ export interface UnitDescription {
   members: string[]
   /** Whether only one copy may use the network. */
   isExclusive: boolean
-  /** Whether a member has data. Shared data does not count. */
+  /** Whether a member stores data on its host, as opposed to a network share. */
   hasData: boolean
   hasMirror: boolean
   /** The time between the rounds of the mirror. Undefined leaves the choice to the owner. */
@@ -103,7 +103,7 @@ function withProjectSettings(
 ): UnitDescription {
   const isDataUnit = unit.service === dataUnit
   const lossMax = Math.min(...settings.map((each) => each.lossMax))
-  // No fence keeps the former owner from a share, so a unit with shared data waits just as long.
+  // The fence does not block access to network shares, so a unit with shared data waits as long as a unit with local data.
   const hasAnyData = unit.hasData || (isDataUnit && unit.members.some((name) => hasSharedDataIn(input, name)))
   const intervals = isDataUnit ? settings.flatMap((each) => each.mirrorInterval ?? []) : []
   const shortest = Math.min(...intervals)

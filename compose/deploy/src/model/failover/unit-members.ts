@@ -29,7 +29,7 @@ export function dataMembersOf({ project, directory }: Project, anonymousVolumes:
   })
 }
 
-/** Shared data does not count. */
+/** Whether the service stores data on its host, as opposed to a network share. */
 export const hasDataIn = ({ project, directory, anonymousVolumes }: PlacementInput, name: string): boolean =>
   anonymousVolumes.includes(name) || localMountsOf(project, directory).some(({ service }) => service === name)
 
