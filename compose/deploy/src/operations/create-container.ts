@@ -12,6 +12,7 @@ import type { NewContainer } from '../resources/networks/networks.ts'
 import type { Resources } from '../resources/resources.ts'
 import { type ProvideImage, requestOn } from './container-request.ts'
 import type { ProjectWithFailover } from './failover/project-failover.ts'
+import { withholdExposure } from './guards/withholding.ts'
 import { provideShares } from './relocation/shares.ts'
 
 /**
@@ -58,6 +59,7 @@ export async function createFromSpecification(
   await provideShares(resources, deployment, host, specification)
   const request = await requestOn(deployment, specification, host, provideImage)
   edit?.(request)
+  await withholdExposure(resources, deployment, host, request)
   if (!overlapsPredecessor) serviceRecordIn(state.record, service).replicas[number] = host.name
   await deployment.save()
   // The labels tell whether the container is a replica.

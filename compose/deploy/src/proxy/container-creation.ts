@@ -10,6 +10,7 @@ import { networksOf } from 'rollcall-core/model/placement/project-networks'
 import { requestedMounts, requestedProject, sharedContainers } from 'rollcall-core/model/requested-project'
 import { generatedHostnameOf, hostnameToKeep, keepHostname } from '../model/hostnames.ts'
 import { createOn } from '../operations/create-container.ts'
+import { safetyObstacles } from '../operations/guards/obstacles.ts'
 import { addLogRotation } from '../operations/log-rotation.ts'
 import type { Deployment } from '../operations/projects/deployment.ts'
 import { sharedDataWarnings } from '../operations/projects/mode-warnings.ts'
@@ -78,6 +79,12 @@ async function create(
     if (isKept) return { Id: predecessor.Id, Warnings: ['is unchanged, and keeps running'] }
   }
   await requireCompanions(context, host, service, request)
+  const obstacles = await safetyObstacles(context, deployment.state, {
+    model: { ...read, ...model },
+    hosts: { [service]: [host.name] },
+    request,
+  })
+  if (obstacles.length > 0) throw new Refusal(obstacles.join('\n'))
   await deployment.revisions.storeFirst()
   if (!isOneOff) await deployment.backups.updates.beforeChange(read)
   const { Image: imageName } = request

@@ -18,6 +18,7 @@ import {
   shareWarnings,
   type UnitChoice,
 } from '../../operations/failover/standby-choices.ts'
+import { safetyObstacles } from '../../operations/guards/obstacles.ts'
 import { type ModeChange, modeChanges } from '../../operations/projects/mode-changes.ts'
 import { postponedModeWarnings, sharedDataWarnings } from '../../operations/projects/mode-warnings.ts'
 import { pendingSteps } from '../../operations/projects/pending-work.ts'
@@ -44,6 +45,7 @@ import { dataTables, plannedData } from './data-table.ts'
 import { failoverTables, plannedFailover } from './failover-table.ts'
 import { type LocalProject, readInput, readLocalProject } from './local-project.ts'
 import { withoutPipes } from './piped-files.ts'
+import { hostsOf } from './project-checks.ts'
 import { changeSections, planTable, updateTable } from './tables.ts'
 import { reviewUp } from './up-review.ts'
 
@@ -142,11 +144,13 @@ export async function previewProject(resources: Resources, local: LocalProject):
     ...postponedModeWarnings(modes),
     ...retentionWarnings(state.record, local),
   ]
+  const hosts = hostsOf(services, local.services)
   const errors = [
     ...unsupportedKeys({ ...local.project, services: selected(local.project.services) }),
     ...dataSettingsOf(local.project, local.directory).faults,
     ...(await backupObstacles(resources, recovery, local, selected(services))),
     ...obstaclesIn(standbys),
+    ...(await safetyObstacles(resources, state, { model: local, hosts })),
     ...conflicts
       .filter((conflict) => conflict.services.some((name) => local.services.includes(name)))
       .map(({ message }) => message),
@@ -156,11 +160,7 @@ export async function previewProject(resources: Resources, local: LocalProject):
   ]
   const policies = selected(updatePolicies({ ...local, anonymousVolumes }))
   const tables = [planTable(selected(services)), ...(Object.keys(policies).length > 0 ? [updateTable(policies)] : [])]
-  const hosts = Object.entries(selected(services)).map(([name, { host, replicas }]) => [
-    name,
-    [host, ...Object.values(replicas)],
-  ])
-  const versions = await versionWarnings(resources, { project: local.project, hosts: Object.fromEntries(hosts) })
+  const versions = await versionWarnings(resources, { project: local.project, hosts })
   return {
     table: tables.join('\n\n'),
     placed: selected(services),

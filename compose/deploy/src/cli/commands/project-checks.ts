@@ -15,6 +15,7 @@ import {
   plannedStandbys,
   shareWarnings,
 } from '../../operations/failover/standby-choices.ts'
+import { safetyObstacles } from '../../operations/guards/obstacles.ts'
 import { unableJobHost } from '../../operations/jobs/job-plans.ts'
 import type { LockedProject } from '../../operations/projects/locked-project.ts'
 import { sharedDataWarnings } from '../../operations/projects/mode-warnings.ts'
@@ -72,6 +73,8 @@ async function checkedPlacement(
   const selected = Object.fromEntries(Object.entries<ServicePlacement>(placed).filter(([name]) => names.includes(name)))
   const standbys = await plannedStandbys(context, recovery, deployment, local, names, placed)
   obstacles.push(...(await backupObstacles(context, recovery, local, selected)), ...obstaclesIn(standbys))
+  const plan = { model: local, hosts: hostsOf(placed, names) }
+  obstacles.push(...(await safetyObstacles(context, state, plan)))
   for (const [service, { host }] of Object.entries(selected))
     if (
       hasSchedule(local.project.services[service]?.labels) &&

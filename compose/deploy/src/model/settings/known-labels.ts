@@ -10,6 +10,8 @@ export const serviceLabels: readonly string[] = [
   'rollcall.max-data-loss',
   'rollcall.interchangeable',
   'rollcall.publish',
+  'rollcall.public',
+  'rollcall.share-sites',
   'rollcall.job',
   'rollcall.schedule',
   'rollcall.schedule.timezone',

@@ -1,0 +1,11 @@
+import type { Resources } from '../../resources/resources.ts'
+import type { ProjectState } from '../projects/project-state.ts'
+import type { CreationPlan } from './creation-plan.ts'
+
+export async function siteConflictObstacles(
+  _resources: Resources,
+  _state: ProjectState,
+  _plan: CreationPlan,
+): Promise<string[]> {
+  return []
+}
