@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { mentioning } from '../../test/mentions.ts'
@@ -41,7 +41,7 @@ describe('docker rollcall compose', () => {
     const docker = join(folder, 'docker')
     writeFileSync(
       docker,
-      '#!/bin/sh\ncase "$*" in *config*) read -r model <"$0.json"; printf %s "$model" ;; *--dryrun*) exit 16 ;; esac\n',
+      '#!/bin/sh\ncase "$*" in *config*) read -r model <"$0.json"; printf %s "$model" ;; *--dryrun*) exit 16 ;; *) echo "$*" >"$0.args" ;; esac\n',
       {
         mode: 0o755,
       },
@@ -97,6 +97,12 @@ describe('docker rollcall compose', () => {
     await assert.rejects(run(services, 'up', '-d', '--no-deps', 'web'), mentioning('host2'))
     await run(services, 'stop', 'web')
   })
+
+  for (const options of ['--wait', '--detach=false --wait'])
+    it(`detaches "up ${options}", so that Ctrl-C stops no container`, async () => {
+      await run({ web: 'host2' }, 'up', ...options.split(' '))
+      assert.match(readFileSync(join(folder, 'docker.args'), 'utf8'), /compose up --detach --wait$/m)
+    })
 
   it('ends a dry run of up with the plan', async () => {
     assert.match(await run({ web: 'host2' }, 'up', '-d', '--dry-run'), /^web +host2 /m)

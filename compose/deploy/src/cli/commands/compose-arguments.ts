@@ -81,6 +81,14 @@ function addShortOptions(
 export const isSet = ({ options }: ComposeArguments, name: string): boolean =>
   /^(true|1|t)$/i.test(options.get(name)?.at(-1) ?? '')
 
+/** From Compose 5.7.2, `up --wait` attaches to the containers, and stops them on Ctrl-C. Earlier releases detach even with `--detach=false`. */
+export function detachedIfWaiting(args: readonly string[]): string[] {
+  const parsed = parseComposeArguments(args)
+  if (parsed.command !== 'up' || !isSet(parsed, 'wait')) return [...args]
+  const rest = args.slice(parsed.commandEnd).filter((word) => !/^(-d|--detach)(=|$)/.test(word))
+  return [...args.slice(0, parsed.commandEnd), '--detach', ...rest]
+}
+
 /** The replica counts that `--scale web=3` or `scale web=3` ask for. */
 export function requestedScales({ command, options, operands }: ComposeArguments): [service: string, count: number][] {
   return (command === 'scale' ? operands : (options.get('scale') ?? [])).flatMap((word) => {

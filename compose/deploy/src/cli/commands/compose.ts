@@ -19,7 +19,13 @@ import { createProxy, type DockerProxy } from '../../proxy/proxy.ts'
 import { adviseAfterUp, type FormerProject, formerProjectOf } from '../sites/site-advice.ts'
 import { warnOfDangers } from '../warnings/dangers.ts'
 import { localImageAdvice } from '../warnings/local-images.ts'
-import { type ComposeArguments, creatingCommands, isSet, parseComposeArguments } from './compose-arguments.ts'
+import {
+  type ComposeArguments,
+  creatingCommands,
+  detachedIfWaiting,
+  isSet,
+  parseComposeArguments,
+} from './compose-arguments.ts'
 import { recordModes, warnOfFormerData, warnOfUncoveredData } from './data-warnings.ts'
 import { type LocalProject, readInput, readLocalProject } from './local-project.ts'
 import { withoutPipes } from './piped-files.ts'
@@ -47,7 +53,7 @@ interface ComposeCommand {
 
 /** Begins to read the project, which takes about as long as the logins to the hosts. */
 export async function prepareCompose(words: string[]): Promise<ComposeCommand> {
-  const args = await withoutPipes(words)
+  const args = detachedIfWaiting(await withoutPipes(words))
   const parsed = parseComposeArguments(args)
   const input = await readInput(parsed)
   const others = isSet(parsed, 'dry-run') ? [] : [...changingCommands, 'pull', 'build']
