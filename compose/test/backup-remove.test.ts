@@ -4,7 +4,7 @@ import { timeText } from 'rollcall-core/model/backups/backup-order'
 import { type Snapshot, type SnapshotFacts, tagsOf } from 'rollcall-core/model/backups/snapshots'
 import { localRepository, repositoryAt, snapshotsIn } from 'rollcall-recovery/host/repositories'
 import { lockIdleRepository } from 'rollcall-recovery/upkeep/repository-lock'
-import { assertMentions } from '../../test/mentions.ts'
+import { assertMentions, mentioning } from '../../test/mentions.ts'
 import { matchSnapshot } from '../../test/snapshot.ts'
 import { removeBackups } from '../deploy/src/cli/commands/backups/backup-remove.ts'
 import { RecoveryHosts } from '../deploy/src/resources/backups/recovery-hosts.ts'
@@ -85,7 +85,7 @@ describe('backup rm', () => {
   it('warns before it deletes the newest or the last backup, and the empty repository is no problem', async () => {
     await bench.advance(10 * minute)
     assertMentions(await remove(`shop --at ${times[2]} --dry-run`), 'newest backup of db')
-    assertMentions(await remove('shop --after 2029-01-01 --yes'), 'last backup of db')
+    assertMentions(await remove('shop --after 2029-01-01 --yes --allow-data-loss'), 'last backup of db')
     bench.killProcess('host2')
     await bench.advance(25 * 60 * minute)
     assert.deepEqual(
@@ -95,6 +95,18 @@ describe('backup rm', () => {
         .map(({ failure }) => failure),
       [''],
     )
+  })
+
+  it('does not let --yes alone delete the last backup', async () => {
+    await bench.advance(10 * minute)
+    matchSnapshot((await remove('shop --before 1min --yes', 1)).split('\n').at(-1))
+    assert.deepEqual(await timesAt('host1'), times)
+  })
+
+  it('refuses an age that could mean minutes or months', async () => {
+    for (const option of ['--before 1m', '--before 1M', '--after 6m', '--at 6m'])
+      await assert.rejects(remove(`shop ${option} --yes`), mentioning('minutes or months'))
+    assert.deepEqual(await timesAt('host1'), times)
   })
 
   it('leaves the backups of other clusters and append-only targets alone', async () => {
@@ -121,6 +133,7 @@ describe('backup rm', () => {
       'shop --before 1h --from host9',
       'shop web --before 1h',
       'shop --before 2030-01-01',
+      'shop --before 6m',
     ]
     for (const line of lines) matchSnapshot(await remove(line, 1).catch((error) => error.message))
     assert.deepEqual(await timesAt('host1'), times)

@@ -31,12 +31,12 @@ describe('the backups in a prune', function () {
     await bench.expect('backup now shop')
   }
   async function assertKept(): Promise<string> {
-    const output = await bench.expect('prune --yes')
+    const output = await bench.expect('prune --yes --allow-data-loss')
     assert.ok(fs.existsSync(repository()), output)
     return output.replace(/^Deleted .*\n?/gm, '')
   }
   async function assertDeleted(): Promise<void> {
-    const output = await bench.expect('prune --yes')
+    const output = await bench.expect('prune --yes --allow-data-loss')
     assert.ok(!fs.existsSync(repository()), output)
   }
   /** Adds a copy of a snapshot with other tags. */

@@ -116,7 +116,7 @@ describe('old data in a prune', function () {
       assert.deepEqual(await copies(), ['host1 only', 'host1 only'])
       await bench.expect('backup now shop')
       await bench.expect('compose down --volumes')
-      await bench.expect('prune --yes')
+      await bench.expect('prune --yes --allow-data-loss')
       const repositories = bench.engines.map(({ name }) => bench.contextOf(name).files.repositories)
       assert.deepEqual(fs.globSync(repositories.map((each) => `${each}/*`)), [])
     })

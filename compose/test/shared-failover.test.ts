@@ -137,7 +137,7 @@ describe('a unit with shared data', function () {
     await bench.boot('host1')
     await bench.pass(10)
     assert.equal(bench.containerOn('host1', 'web'), undefined)
-    await bench.expect('prune --yes shop')
+    await bench.expect('prune --yes --allow-data-loss shop')
     assert.deepEqual(read(bench.rootOf('host1') + media), files)
   })
 

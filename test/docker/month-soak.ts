@@ -172,7 +172,7 @@ describe('a month without attention', () => {
       names.flatMap((host) => hosts.type(host, 'docker volume ls -q --filter name=rollcall-moved').match(/.+/g) ?? [])
     assert.equal(oldVolumes().filter((name) => name.startsWith('shop_rows')).length, 2)
     assertMentions(await cluster.refused('docker rollcall prune'), '--yes', ...oldVolumes())
-    console.log(await plugin('prune --yes'))
+    console.log(await plugin('prune --yes --allow-data-loss'))
     assert.deepEqual([oldVolumes(), hosts.type(hostOf('db'), 'docker exec shop-db-1 cat /rows/row')], [[], 'stored'])
   })
 

@@ -125,11 +125,11 @@ export async function perhapsPassHistoryOn(user: User): Promise<void> {
   )
 }
 
-/** With `--redundant`, the old data with lost writes must stay. */
+/** Without `--allow-data-loss`, the old data with lost writes must stay. */
 async function prune(user: User): Promise<void> {
-  const isOnlyRedundant = user.random.chance(0.5)
-  await user.achieve(`prune --yes${isOnlyRedundant ? ' --redundant' : ''}`)
-  if (!isOnlyRedundant) user.model.oldData = []
+  const keepsOnlyCopies = user.random.chance(0.5)
+  await user.achieve(`prune --yes${keepsOnlyCopies ? '' : ' --allow-data-loss'}`)
+  if (!keepsOnlyCopies) user.model.oldData = []
 }
 
 /** The hosts have kept their repositories, and join a new cluster, which may try the project and remove it again. */
@@ -150,7 +150,7 @@ async function pruneInSecondCluster(user: User): Promise<void> {
     spare.define({ trial: { image: 'app:1', volumes: ['trial:/trial'], backup: '1d' } }, '')
     if (user.random.chance(0.5))
       for (const line of [up, `backup now ${driver.project}`, 'compose down --volumes']) await type(line)
-    await type('prune --yes')
+    await type('prune --yes --allow-data-loss')
     await type(up)
     const listed = await type(`backup ls ${driver.project}`)
     for (const { service, time } of expected)

@@ -59,7 +59,7 @@ export class Reader {
   /** Runs a command without comparing its output. */
   run(command: string, variables = ''): Promise<CommandResult> {
     const real = [...this.standIns].reduce((text, [printed, standIn]) => text.replaceAll(printed, standIn), command)
-    const confirmed = real.replace(asking, '$& --yes')
+    const confirmed = real.replace(asking, '$& --yes').replace('prune --yes', '$& --allow-data-loss')
     return this.#cluster.start(
       `exec 2>&1; ${this.preparation}\ncd ${this.#project.directory}; ${variables} ${confirmed}`,
     ).result

@@ -96,13 +96,14 @@ Changes data only with --with-data, and never repeats a migration.`,
     'To schedule a service, add a label such as rollcall.schedule: "30 3 * * *", and run "docker rollcall compose up -d".',
   ],
   prune: [
-    '[--yes] [--dry-run] [--images] [--redundant] [PROJECT]',
+    '[--yes] [--allow-data-loss] [--dry-run] [--images] [--redundant] [PROJECT]',
     'Delete old images, old data, and the backups of removed projects',
     `Options:
-  --dry-run      Only list what would be deleted
-  --images       Delete only images
-  --redundant    Delete only old data that a move or handover has copied completely
-  -y, --yes      Do not ask for confirmation`,
+  --allow-data-loss    With --yes, also delete data that may be the only copy
+  --dry-run            Only list what would be deleted
+  --images             Delete only images
+  --redundant          Delete only old data that a move or handover has copied completely
+  -y, --yes            Do not ask for confirmation, and keep data that may be the only copy`,
     'Old data is what a move, a restore or a takeover has set aside. Never deletes an image that Rollcall did not bring.',
   ],
   notify: [
@@ -190,15 +191,16 @@ const backupCommands = pagesOf({
     'With a project, lists its backups, and where they are stored.',
   ],
   rm: [
-    '[--at TIME] [--before TIME] [--after TIME] [--from HOST] [--dry-run] [--yes] PROJECT [SERVICE...]',
+    '[--at TIME] [--before TIME] [--after TIME] [--from HOST] [--dry-run] [--yes] [--allow-data-loss] PROJECT [SERVICE...]',
     'Delete chosen backups, also on a full disk',
     `Options:
-  --at TIME        The backup with exactly this time in "backup ls"
-  --before TIME    The backups from before this time
-  --after TIME     The backups that have arrived on a host after this time
-  --from HOST      Only the copies on this host. Also takes the URL of a target
-  --dry-run        Only list what would be deleted
-  -y, --yes        Do not ask for confirmation`,
+  --at TIME            The backup with exactly this time in "backup ls"
+  --before TIME        The backups from before this time, or older than an age such as 14d or 6mo
+  --after TIME         The backups that have arrived on a host after this time
+  --from HOST          Only the copies on this host. Also takes the URL of a target
+  --dry-run            Only list what would be deleted
+  -y, --yes            Do not ask for confirmation
+  --allow-data-loss    With --yes, also delete the last backup of a service`,
     'Without --from, deletes the backups from every host, and from every further target that allows deletions.',
   ],
   password: ['', 'Show the password, which a restore without this cluster needs'],

@@ -22,7 +22,7 @@ const kindTitles: Record<Item['kind'], string> = {
 }
 
 const isOldData = ({ kind }: Item): boolean => kind === 'volume' || kind === 'path'
-const mayBeOnlyCopy = ({ kind, isRedundant }: Item): boolean => kind !== 'image' && !isRedundant
+export const mayBeOnlyCopy = ({ kind, isRedundant }: Item): boolean => kind !== 'image' && !isRedundant
 const totalOf = (items: readonly Item[]): string => sizeText(items.reduce((sum, { size }) => sum + size, 0))
 
 export function describeItems(items: readonly Item[]): string {
@@ -45,10 +45,15 @@ export function describeItems(items: readonly Item[]): string {
 }
 
 export function questionAbout(items: readonly Item[]): string {
-  const { length: count } = items.filter(mayBeOnlyCopy)
-  const warning = `, including ${count} ${count === 1 ? 'item' : 'items'} that may be the only copy`
-  return `Delete all of these permanently${count > 0 ? warning : ''}?`
+  const onlyCopies = items.filter(mayBeOnlyCopy)
+  return `Delete all of these permanently${onlyCopies.length > 0 ? `, including ${onlyCopiesText(onlyCopies)}` : ''}?`
 }
+
+export const keptItemsText = (kept: readonly Item[]): string =>
+  `Keeping ${onlyCopiesText(kept)}. To delete such data too, add --allow-data-loss.`
+
+const onlyCopiesText = ({ length }: readonly Item[]): string =>
+  `${length} ${length === 1 ? 'item' : 'items'} that may be the only copy`
 
 function rowOf(item: Item): string[] {
   const { projects, kind, host, name, size, isRedundant } = item

@@ -14,7 +14,7 @@ import { type Resources, resourcesOf } from '../../resources/resources.ts'
 import { ImageRecords } from '../../store/image-records.ts'
 import { parseOperands, UsageError } from '../command-line.ts'
 import { confirm } from '../confirmation.ts'
-import { describeItems, type Item, questionAbout } from './prune-list.ts'
+import { describeItems, type Item, keptItemsText, mayBeOnlyCopy, questionAbout } from './prune-list.ts'
 
 /** What the command may delete. */
 interface Scope {
@@ -24,7 +24,7 @@ interface Scope {
 
 /** Exits with status 1 if a project was skipped. */
 export async function prune(cluster: Cluster, args: string[], resources = resourcesOf(cluster)): Promise<number> {
-  const { operands, flags } = parseOperands('prune', args, ['yes', 'dry-run', 'images', 'redundant'])
+  const { operands, flags } = parseOperands('prune', args, ['yes', 'dry-run', 'images', 'redundant', 'allow-data-loss'])
   if (operands.length > 1) throw new UsageError('prune takes at most the name of one project')
   const projects = await knownProjects(resources)
   if (operands.some((name) => !projects.includes(name)))
@@ -40,9 +40,14 @@ export async function prune(cluster: Cluster, args: string[], resources = resour
   for (const note of notes) print(note)
   if (items.length > 0) print(describeItems(items))
   else if (isComplete) print('There is nothing to delete.')
-  if (items.length === 0 || flags.has('dry-run')) return Number(!isComplete)
-  await confirm(questionAbout(items), flags.has('yes'))
-  return Number(!(await deleteItems(resources, items)) || !isComplete)
+  // On a terminal, the question names the possible only copies.
+  const isAsked = !flags.has('yes')
+  const kept = isAsked || flags.has('allow-data-loss') ? [] : items.filter(mayBeOnlyCopy)
+  if (kept.length > 0) print(keptItemsText(kept))
+  const chosen = items.filter((item) => !kept.includes(item))
+  if (chosen.length === 0 || flags.has('dry-run')) return Number(!isComplete)
+  await confirm(questionAbout(chosen), !isAsked)
+  return Number(!(await deleteItems(resources, chosen)) || !isComplete)
 }
 
 function scopeOf(flags: ReadonlySet<string>): Scope {

@@ -162,6 +162,12 @@ describe('the choice of a backup', () => {
       '2030-01-02 03:04': new Date(2030, 0, 2, 3, 4).getTime(),
       '2030-01-02': new Date(2030, 0, 2, 23, 59, 59).getTime(),
       '2 hours ago': now - 2 * hour,
+      '30m': now - hour / 2,
+      '1h30m': now - 1.5 * hour,
+      '36 hrs': now - 36 * hour,
+      '2w': now - 14 * 24 * hour,
+      '12mo': now - 365.25 * 24 * hour,
+      '1 year ago': now - 365.25 * 24 * hour,
     }
     for (const [text, time] of Object.entries(times)) assert.equal(parseTime(text, now), time, text)
     for (const text of ['2030-02-30', '2030-01-02 25:00', '2030', '01/02/2030', 'yesterday'])

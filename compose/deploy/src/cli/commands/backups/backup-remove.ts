@@ -4,7 +4,7 @@ import { sizeText } from 'registry/size-text'
 import type { Host } from 'rollcall-core/engine/hosts'
 import { type Backup, type BackupCopy, timeText } from 'rollcall-core/model/backups/backup-order'
 import { type BackupSettings, readableTargets, repositoryNameOf } from 'rollcall-core/model/backups/recovery-plan'
-import { messageOf, PluginError } from 'rollcall-core/model/errors'
+import { messageOf, PluginError, Refusal } from 'rollcall-core/model/errors'
 import { listOf, union } from 'rollcall-core/model/lists'
 import { genuineCopies } from '../../../model/backups/backup-arrivals.ts'
 import { chosenBackups, type RemovalChoice } from '../../../model/backups/removal-choice.ts'
@@ -15,7 +15,7 @@ import type { Resources } from '../../../resources/resources.ts'
 import { parseOperands, UsageError } from '../../command-line.ts'
 import { confirm } from '../../confirmation.ts'
 import { table } from '../tables.ts'
-import { timeOption } from '../time-argument.ts'
+import { deletionTimeOption } from '../time-argument.ts'
 import { requireProject, titleOf } from './backup-operands.ts'
 
 const noticeableBytes = 1e6
@@ -28,7 +28,7 @@ export async function removeBackups(resources: Resources, recovery: RecoveryHost
   const { operands, flags, values } = parseOperands(
     'backup',
     args,
-    ['yes', 'dry-run'],
+    ['yes', 'dry-run', 'allow-data-loss'],
     ['at', 'before', 'after', 'from'],
   )
   const [project, ...services] = operands
@@ -49,6 +49,7 @@ export async function removeBackups(resources: Resources, recovery: RecoveryHost
   print(removalTable(chosen))
   for (const warning of warningsOf(backups, chosen)) log(`Warning: ${warning}.`)
   if (flags.has('dry-run')) return Number(faults.length > 0)
+  if (flags.has('yes') && !flags.has('allow-data-loss')) requireRemainingBackups(backups, chosen)
   await confirm('Delete these backups permanently?', flags.has('yes'))
   let status = Number(faults.length > 0)
   for (const place of union(chosen.flatMap(({ copies }) => copies.map((copy) => copy.place))))
@@ -60,10 +61,10 @@ function choiceOf({ at, before, after, from }: Partial<Record<string, string>>):
   if ((at ?? before ?? after) === undefined)
     throw new UsageError('backup rm requires --at, --before or --after, to choose the backups')
   const choice = {
-    at: timeOption(at),
+    at: deletionTimeOption(at, 'at'),
     // A date alone otherwise means the end of that day.
-    before: timeOption(before?.replace(/^\s*(\d{4}-\d\d-\d\d)\s*$/, '$1 00:00'), 'before'),
-    after: timeOption(after, 'after'),
+    before: deletionTimeOption(before?.replace(/^\s*(\d{4}-\d\d-\d\d)\s*$/, '$1 00:00'), 'before'),
+    after: deletionTimeOption(after, 'after'),
     place: from?.replace(/\/+$/, ''),
   }
   if ((choice.after ?? -Infinity) >= (choice.before ?? Infinity))
@@ -130,13 +131,30 @@ function removalTable(chosen: readonly Backup[]): string {
 }
 
 /** @param backups the newest first */
-function warningsOf(backups: readonly Backup[], chosen: readonly Backup[]): string[] {
-  const deleted = new Set(chosen.flatMap(({ copies }) => copies))
+/** This cluster's backups, by repository. */
+function seriesOf(backups: readonly Backup[]): Backup[][] {
   const own = backups.filter(({ otherCluster }) => otherCluster === undefined)
-  return [...Map.groupBy(own, repositoryNameOf).values()].flatMap((series) => {
+  return [...Map.groupBy(own, repositoryNameOf).values()]
+}
+
+const copiesOf = (backups: readonly Backup[]): Set<BackupCopy> => new Set(backups.flatMap(({ copies }) => copies))
+
+/** A script that deletes old backups would otherwise delete the last backup of a service whose backups have stopped. @throws Refusal */
+function requireRemainingBackups(backups: readonly Backup[], chosen: readonly Backup[]): void {
+  const deleted = copiesOf(chosen)
+  const emptied = seriesOf(backups).filter((series) => copiesOf(series).isSubsetOf(deleted))
+  if (emptied.length > 0)
+    throw new Refusal(
+      `the last backup of ${listOf(emptied.map((series) => titleOf(series[0] as Backup)))} may be the only copy of the data, so nothing was deleted. Choose fewer backups, or add --allow-data-loss.`,
+    )
+}
+
+function warningsOf(backups: readonly Backup[], chosen: readonly Backup[]): string[] {
+  const deleted = copiesOf(chosen)
+  return seriesOf(backups).flatMap((series) => {
     const newest = series[0] as Backup
     const title = titleOf(newest)
-    if (series.every(({ copies }) => copies.every((copy) => deleted.has(copy))))
+    if (copiesOf(series).isSubsetOf(deleted))
       return `this deletes the last backup of ${title}. Its data cannot be restored until the next backup`
     const places = genuineCopies(newest.copies).flatMap((copy) => (deleted.has(copy) ? copy.place : []))
     if (places.length === 0) return []
