@@ -170,10 +170,10 @@ describe('a project with several directories', () => {
     assertMentions(String(created.Warnings), `${base}/certs`)
   })
 
-  it('warns if only another host has a read-only path', async () => {
+  it('refuses a container if only another host has its read-only path', async () => {
     bench.engines[0].paths.add('/srv/ca.pem')
-    await bench.up('web', { host: 'host2', binds: ['/srv/ca.pem:/ca.pem:ro'] })
-    shown(bench.log)
+    const creation = bench.up('web', { host: 'host2', binds: ['/srv/ca.pem:/ca.pem:ro'] })
+    await assert.rejects(creation, mentioning('/srv/ca.pem', 'host2'))
   })
 
   it('says where a one-off container writes', async () => {

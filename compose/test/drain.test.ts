@@ -152,7 +152,7 @@ describe("the plugin's commands for hosts", () => {
     it("refuses to replace a read-only path of the host with the target's empty directory", async () => {
       host(2).paths.add('/srv/static')
       await start('web', { binds: ['/srv/static:/static:ro'] })
-      await assert.rejects(run('drain', 'host2'))
+      assert.equal(await run('drain', 'host2'), 3)
       assertMentions(bench.log, '/srv/static', 'host3')
       assert.deepEqual(bench.hostsOf('web'), ['host2'])
     })

@@ -12,8 +12,6 @@ a project with several directories refuses to replace a running container whose 
   - "Error: proxy: /opt/shop/data was on host1, and no longer exists there. Restore the data. If you have moved or deleted the data on purpose, remove the containers that mount it, and run `docker rollcall forget web-shop_2 db`."
 a project with several directories refuses to replace a running container whose /srv/data was renamed:
   - "Error: proxy: /srv/data was on host1, and no longer exists there. Restore the data. If you have moved or deleted the data on purpose, remove the containers that mount it, and run `docker rollcall forget web-shop_2 db`."
-a project with several directories warns if only another host has a read-only path:
-  - "Warning: web mounts /srv/ca.pem, which is on host1, but missing or empty on host2. Copy the path to host2, or set the label rollcall.host."
 a project with several directories says where a one-off container writes:
   - "Warning: what db writes to /backup stays in /var/lib/rollcall-projects/web-shop_2/files/backup on host2."
 a project with several directories and ./data on host2 refuses to start empty after its directory was renamed, and starts under its old name:

@@ -42,6 +42,10 @@ export function isNetworkVolume({ Name, Driver, DriverOpts }: Volume): boolean {
   return ['driver', 'network-volume'].includes(dataKindOf({ volume }))
 }
 
+/** Whether the volume is a tmpfs, which keeps nothing beyond the life of its containers. */
+export const isMemoryVolume = ({ Driver, DriverOpts }: Volume): boolean =>
+  (Driver || 'local') === 'local' && DriverOpts?.type === 'tmpfs'
+
 /** The host's directory that a volume with the option `bind` stands for. */
 export const boundPathOf = ({ Name, Driver, DriverOpts }: Volume): string | undefined =>
   deviceOf({ Name, Driver: Driver || 'local', Options: DriverOpts ?? null, Mountpoint: '' })

@@ -12,7 +12,7 @@ import { dataOf, projectMountsOf } from 'rollcall-core/model/placement/project-d
 import { requestedMounts, requestedVolume } from 'rollcall-core/model/requested-project'
 import { notesLabelOf } from 'rollcall-core/model/service-notes'
 import type { ProjectWithFiles } from '../operations/projects/deployed-files.ts'
-import type { MountedPath } from '../operations/projects/host-path-warnings.ts'
+import type { MountedPath } from '../operations/projects/host-path-survey.ts'
 import type { ProjectModel } from '../operations/projects/project-planner.ts'
 import type { ProxyContext } from './call.ts'
 
@@ -80,7 +80,12 @@ export async function provideMounts(
     if (identity?.isOneOff && !read_only && !isDeclared)
       deployment.warn(`what ${service} writes to ${target} stays in ${path} on ${host.name}.`)
   }
-  for (const warning of await deployment.files.pathWarnings.of(host, { project, directory }, service, hostPaths))
+  for (const warning of await deployment.planner.hostPaths.warningsFor(
+    host,
+    { project, directory },
+    service,
+    hostPaths,
+  ))
     deployment.warn(warning)
   if (project.name === '') return
   Object.assign(request.Labels, notesLabelOf(project, service))

@@ -42,15 +42,19 @@ export async function unitPartsOf(
   )
   const { items, skipped } = await dataItemsOf(context, plannedMounts(plan), volumes)
   const uncovered = items.find(({ place }) => !all.some(({ item }) => isWithin(place.path, item.place.path)))
-  return { all, outer, lacked: skipped[0] ?? uncovered?.title }
+  // Without its disk, a path such as /run/media/usb would keep the data in memory.
+  const unmounted = items.find(({ place }) => place.mountPoint === '/run')
+  const lackedDisk = unmounted && `the disk of ${unmounted.title} is not mounted`
+  return { all, outer, lacked: skipped[0] ?? lackedDisk ?? uncovered?.title }
 }
 
 /** Where Docker would create the plan's volumes. An empty volume on the standby would look like a second copy of the data. */
 export async function futureVolumes({ engine }: RecoveryContext, { data }: PlanWithData): Promise<InspectedVolume[]> {
   const { DockerRootDir } = await engine.info()
-  return data.volumes.map(({ Name }) => ({
+  return data.volumes.map(({ Name, DriverOpts = null }) => ({
     Name,
     Driver: 'local',
+    Options: DriverOpts,
     Mountpoint: `${DockerRootDir}/volumes/${Name}/_data`,
   }))
 }

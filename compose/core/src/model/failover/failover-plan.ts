@@ -45,7 +45,7 @@ export interface FailoverPlan {
   readOnlyPaths: ReadOnlyPath[]
   /** Of the whole project, on this host. */
   dataModes?: HostDataModes | undefined
-  /** The volumes whose data is on a share. `data.volumes` leaves them out. */
+  /** The volumes whose data is on a share, and the tmpfs volumes of a unit without data. `data.volumes` leaves them out. */
   sharedVolumes?: Volume[] | undefined
 }
 

@@ -7,8 +7,9 @@ import { hostBoundPortsOf } from './ports.ts'
 import { networksOf } from './project-networks.ts'
 import { describeData } from './wording.ts'
 
-/** A service that mounts one of these paths works on this particular host. */
-export const hostState = /\.sock(et)?$|^\/$|^\/(proc|sys|run|var\/(run|log|lib\/docker))(\/|$)/
+/** A service that mounts one of these paths works on this particular host. Some distributions mount external disks below /run. */
+export const hostState =
+  /\.sock(et)?$|^\/$|^\/(proc|sys|(var\/)?run(?!\/(media|mount|mnt)\/)|var\/(log|lib\/docker))(\/|$)/
 
 export const isDrained = ({ hosts }: PlacementInput, name: string): boolean =>
   hosts.some((host) => host.name === name && host.isDrained)

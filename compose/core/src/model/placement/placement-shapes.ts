@@ -22,6 +22,16 @@ export interface HostFacts {
 /** The host of each container of a service, by container number. Compose counts from 1. */
 export type ReplicaHosts = Record<number, string>
 
+/** A read-only path of the host that has content on only some hosts. */
+export interface HostFiles {
+  service: string
+  path: string
+  /** The hosts on which the path is known to be missing or empty. */
+  lackingHosts: string[]
+  /** The hosts on which the service has mounted the path so far, with or without content. */
+  formerHosts: string[]
+}
+
 export interface PlacementInput {
   project: ComposeProject
   /** The project directory on the user's machine. */
@@ -42,6 +52,9 @@ export interface PlacementInput {
   networkData?: string[]
   /** The services whose existing containers have anonymous volumes, which Compose passes on to their replacements. */
   anonymousVolumes: string[]
+  hostFiles?: HostFiles[]
+  /** The services that may stay on their `formerHosts`, because no host with their `hostFiles` suits them. */
+  immovableServices?: string[]
   /** The networks that exist already, by Docker's name. */
   networks: Record<string, { hosts: string[]; spansHosts: boolean }>
   /** The host of each container that the project refers to with `container:NAME`. */

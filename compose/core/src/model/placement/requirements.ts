@@ -3,14 +3,16 @@
 import { listOf } from '../lists.ts'
 import type { ComposeService } from './compose-project.ts'
 import { architectureOf, isRoleConstraint, parseConstraint } from './constraints.ts'
+import { usesHardware } from './drained-hosts.ts'
 import type { HostFacts, PlacementInput } from './placement-shapes.ts'
+import { hostBoundPortsOf } from './ports.ts'
 import type { Mount } from './project-data.ts'
 import { networksOf } from './project-networks.ts'
 import { describeData } from './wording.ts'
 
 export interface Requirement {
-  /** `choice` is the user's label or constraint. */
-  kind: 'choice' | 'data' | 'other'
+  /** `choice` is the user's label or constraint. `files` is a read-only path of the host, which the user can copy to further hosts. */
+  kind: 'choice' | 'data' | 'files' | 'other'
   /** For data, this includes hosts that have left the cluster. */
   hosts: string[]
   /** A clause that follows "because". */
@@ -63,6 +65,18 @@ export function requirementsOf(
   if (mounts.length > 0 && silent.length > 0)
     add('data', silent, `${name} ran with its data on ${listOf(silent)}`, moveAdvice(input, name))
 
+  for (const { path, lackingHosts, formerHosts } of input.hostFiles?.filter((each) => each.service === name) ?? []) {
+    const mayStay = input.immovableServices?.includes(name) || belongsToItsHosts(service, name)
+    const excluded = lackingHosts.filter((host) => !(mayStay && formerHosts.includes(host)))
+    if (excluded.length > 0)
+      add(
+        'files',
+        hostsWhere((host) => !excluded.includes(host.name)),
+        `${name} mounts ${path}, which is missing or empty on ${listOf(excluded)}`,
+        `Copy ${path} to each host that should run ${name}, or remove the mount.`,
+      )
+  }
+
   for (const container of foreignContainersOf(input, service)) {
     const host = input.containers[container]
     if (host) add('other', [host], `${name} uses the container ${container} on ${host}`)
@@ -93,6 +107,10 @@ export function requirementsOf(
   }
   return requirements
 }
+
+/** Whether a move to another host would cut off clients, or change what the service does. */
+const belongsToItsHosts = (service: ComposeService, name: string): boolean =>
+  service.deploy?.mode === 'global' || usesHardware(service) || hostBoundPortsOf(service, name).length > 0
 
 export const labelledHostsOf = ({ labels }: ComposeService): string[] =>
   labels?.['rollcall.host']?.match(/[^,\s]+/g) ?? []

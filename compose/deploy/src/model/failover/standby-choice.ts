@@ -52,17 +52,20 @@ export function chooseStandbys(question: StandbyQuestion): StandbyChoice {
     return refusal(
       `the cluster has ${voters} voting server${voters === 1 ? '' : 's'}, and a takeover needs ${votersMin}. Add hosts`,
     )
+  const requirements = groups.flatMap((group) => group.requirements)
   const obstacleOn = (host: string): string | undefined => {
     if (!capable.includes(host)) return `${host} lacks the private network`
     const residents = containers.flatMap((each) => (each.host === host && !own.includes(each) ? each.service : []))
-    const unmet = groups
-      .flatMap(({ requirements }) => requirements)
-      .find(({ kind, hosts }) => kind !== 'data' && !hosts.includes(host))
+    const unmet = requirements.find(({ kind, hosts }) => kind !== 'data' && kind !== 'files' && !hosts.includes(host))
     return (unmet ?? obstacleOf(input, host, residents, { containers: own }) ?? drainObstacleOf(input, host))?.reason
   }
   if (!capable.includes(owner)) return refusal(`${obstacleOn(owner)}. Run scripts/join.sh --network there`)
   const others = input.hosts.map(({ name }) => name).filter((name) => name !== owner)
   const hosts = others.filter((host) => obstacleOn(host) === undefined)
+  const hasFiles = (host: string): boolean =>
+    requirements.every(({ kind, hosts }) => kind !== 'files' || hosts.includes(host))
+  // If no other host has the owner's files, the preparation of the standby says what to copy.
+  if (hasFiles(owner) && hosts.some(hasFiles)) return { ...choice, hosts: hosts.filter(hasFiles) }
   if (hosts.length > 0 || awaitsHosts) return { ...choice, hosts }
   return refusal(
     `no second host suits it: ${union(others.map(obstacleOn)).join('; ')}. Add, undrain or allow another host`,

@@ -8,8 +8,9 @@ import { composeIdentity } from 'rollcall-core/model/labels'
 import type { ComposeProject } from 'rollcall-core/model/placement/compose-project'
 import { referenceTiesOf, replicaCountOf } from 'rollcall-core/model/placement/groups'
 import type { PlacementInput } from 'rollcall-core/model/placement/placement-shapes'
-import { dataMountsOf, localMountsOf, mountsOf } from 'rollcall-core/model/placement/project-data'
+import { dataMountsOf, localMountsOf, type Mount, mountsOf } from 'rollcall-core/model/placement/project-data'
 import type { ServiceRecord } from 'rollcall-core/model/project-record'
+import { declaredVolume, isMemoryVolume } from 'rollcall-core/model/shared-data'
 import { inStartOrder } from 'rollcall-core/model/start-order'
 
 type Project = Pick<PlacementInput, 'project' | 'directory'>
@@ -29,9 +30,13 @@ export function dataMembersOf({ project, directory }: Project, anonymousVolumes:
   })
 }
 
-/** Whether the service stores data on its host, as opposed to a network share. */
+/** Whether the service stores data on its host, as opposed to a network share or memory. */
 export const hasDataIn = ({ project, directory, anonymousVolumes }: PlacementInput, name: string): boolean =>
-  anonymousVolumes.includes(name) || localMountsOf(project, directory).some(({ service }) => service === name)
+  anonymousVolumes.includes(name) ||
+  localMountsOf(project, directory).some((mount) => mount.service === name && !isInMemory(project, mount))
+
+export const isInMemory = (project: ComposeProject, { kind, name }: Mount): boolean =>
+  kind === 'volume' && isMemoryVolume(declaredVolume(project, name))
 
 export const hasSharedDataIn = ({ project, directory }: PlacementInput, name: string): boolean =>
   mountsOf(project, directory).some(({ service, key }) => service === name && project.sharedData?.includes(key))

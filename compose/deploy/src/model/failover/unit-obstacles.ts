@@ -1,5 +1,6 @@
 /** What in the definitions of a unit's services rules out a failover, and how to change that. Pure. */
 
+import { posix } from 'node:path'
 import { backupLabel, backupPolicyOf, intervalText } from 'rollcall-core/model/backups/backup-policy'
 import { isSystemPath, sharedWithHost } from 'rollcall-core/model/data-places'
 import { failoverLabel, lossLabel } from 'rollcall-core/model/failover/failover-policy'
@@ -7,7 +8,7 @@ import { unitTitle } from 'rollcall-core/model/failover/failover-records'
 import { timing } from 'rollcall-core/model/failover/ownership-machine'
 import { failoverBackups, settingsKey } from 'rollcall-core/model/failover/project-settings'
 import { listOf } from 'rollcall-core/model/lists'
-import type { ComposeService } from 'rollcall-core/model/placement/compose-project'
+import type { ComposeProject, ComposeService } from 'rollcall-core/model/placement/compose-project'
 import { hostState, usesHardware } from 'rollcall-core/model/placement/drained-hosts'
 import { type Group, replicaCountOf } from 'rollcall-core/model/placement/groups'
 import type { PlacementInput } from 'rollcall-core/model/placement/placement-shapes'
@@ -15,11 +16,12 @@ import { contains, type Mount } from 'rollcall-core/model/placement/project-data
 import { networksOf } from 'rollcall-core/model/placement/project-networks'
 import { foreignContainersOf, requirementsOf } from 'rollcall-core/model/placement/requirements'
 import { describeData } from 'rollcall-core/model/placement/wording'
-import { declaredVolume, isNetworkVolume, sharingAdvice } from 'rollcall-core/model/shared-data'
+import { boundPathOf, declaredVolume, isNetworkVolume, sharingAdvice } from 'rollcall-core/model/shared-data'
 import { inStartOrder } from 'rollcall-core/model/start-order'
+import { hasOptions } from 'rollcall-core/model/volume-requests'
 import type { StandbyQuestion } from './standby-choice.ts'
 import type { UnitDescription } from './unit-description.ts'
-import { hasDataIn, isJobIn } from './unit-members.ts'
+import { hasDataIn, isInMemory, isJobIn } from './unit-members.ts'
 
 export interface UnitObstacle {
   subject: string
@@ -147,7 +149,7 @@ function* causesInPlacement(input: PlacementInput, name: string): Generator<Caus
 
 function* causesInData({ input, unit }: StandbyQuestion, name: string, all: readonly Mount[]): Generator<Cause> {
   const { labels = {} } = input.project.services[name] ?? {}
-  const mounts = all.filter(({ service }) => service === name)
+  const mounts = all.filter((mount) => mount.service === name && !isInMemory(input.project, mount))
   const data = mounts[0] ? describeData(mounts[0]) : 'an anonymous volume'
   const excess = excessiveLoss(unit)
   // `settingObstacles` advises on the keys of `x-rollcall`.
@@ -162,10 +164,6 @@ function* causesInData({ input, unit }: StandbyQuestion, name: string, all: read
   if (advisesLabels && excess)
     yield [excess.reason, `Set ${lossLabel} to at least ${excess.lossMin}, or back up more often`]
   if (labels['rollcall.data'] === 'per-host') yield ['each host has separate data']
-  const isRemote = (volume: string): boolean =>
-    Object.values(input.project.volumes ?? {}).some(
-      ({ driver = 'local', driver_opts, ...each }) => each.name === volume && (driver !== 'local' || driver_opts),
-    )
   for (const mount of mounts) {
     const { key, kind, source = '' } = mount
     const covers = (other: Mount): boolean =>
@@ -176,13 +174,21 @@ function* causesInData({ input, unit }: StandbyQuestion, name: string, all: read
         `no backup has ${describeData(mount)}, which it only reads`,
         `Let it write there${unit.isGroup ? ', or deploy the service that does' : ''}`,
       ]
-    else if (
-      kind === 'volume'
-        ? isRemote(mount.name)
-        : kind === 'path' && (isSystemPath(source) || sharedWithHost.test(source))
-    )
-      yield [`${describeData(mount)} belongs to the host or to another system`, 'Use a volume without a driver']
+    else if (!isOwnData(input.project, mount))
+      yield [
+        `${describeData(mount)} belongs to the host or to another system`,
+        'Use a volume without options, or a directory that only the project uses',
+      ]
   }
+}
+
+/** Whether a takeover can put the data in the same place on another host. */
+function isOwnData(project: ComposeProject, { kind, name }: Mount): boolean {
+  const isOwnPath = (path: string): boolean => !isSystemPath(path) && !sharedWithHost.test(path)
+  if (kind !== 'volume') return kind === 'project' || isOwnPath(name)
+  const volume = declaredVolume(project, name)
+  const boundPath = boundPathOf(volume)
+  return boundPath === undefined ? !hasOptions(volume) : isOwnPath(posix.resolve(boundPath))
 }
 
 function settingObstacles(unit: UnitDescription): UnitObstacle[] {

@@ -10,6 +10,14 @@ import { warningsOf } from './warnings.ts'
 
 /** A service stays on an unreachable host if it ran there or has data there; the caller decides whether the command can continue. */
 export function placeProject(input: PlacementInput): Placement {
+  const placement = placeServices(input)
+  const refused = placement.conflicts.flatMap(({ services }) => services)
+  // A service that already runs without its files must keep deploying.
+  const lacksFiles = input.hostFiles?.some(({ service }) => refused.includes(service))
+  return lacksFiles ? placeServices({ ...input, immovableServices: refused }) : placement
+}
+
+function placeServices(input: PlacementInput): Placement {
   const groups = groupsOf(input, 'ignore')
   let best = { groups, ...assignHosts(input, groups) }
   if (needsMissingTunnel(input, best.services)) {

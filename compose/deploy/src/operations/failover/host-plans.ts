@@ -22,7 +22,7 @@ import { dataModesOn } from 'rollcall-core/model/project-record'
 import { requestedMounts } from 'rollcall-core/model/requested-project'
 import type { ContainerSpecification, KeptMount } from 'rollcall-core/model/revision'
 import { isJob } from 'rollcall-core/model/revision'
-import { isSharedPath } from 'rollcall-core/model/shared-data'
+import { isMemoryVolume, isSharedPath } from 'rollcall-core/model/shared-data'
 import { hostnameToKeep, keepHostname } from '../../model/hostnames.ts'
 import { keptNameOf } from '../../resources/images/kept-images.ts'
 import type { Resources } from '../../resources/resources.ts'
@@ -67,7 +67,10 @@ export async function prepareHosts(
   const mounts = members.flatMap(({ specification }) => requestedMounts(specification.request))
   const names = union(mounts.flatMap(({ type, source }) => (type === 'volume' ? source : [])))
   const allVolumes = await Promise.all(names.map(async (name) => requestFor(await owner.engine.volumes.inspect(name))))
-  const sharedVolumes = allVolumes.filter(({ Name }) => state.record.dataModes?.[`volume:${Name}`] === 'shared')
+  const sharedVolumes = allVolumes.filter(
+    (volume) =>
+      state.record.dataModes?.[`volume:${volume.Name}`] === 'shared' || (!unit.hasData && isMemoryVolume(volume)),
+  )
   const volumes = allVolumes.filter((volume) => !sharedVolumes.includes(volume))
   const prepared: { host: Host; peer: Peer; containers: PlannedContainer[]; readOnlyPaths: ReadOnlyPath[] }[] = []
   for (const host of hosts)

@@ -16,6 +16,7 @@ import { serviceOf } from '../backups/backed-up-data.ts'
 import type { LockedProject } from '../projects/locked-project.ts'
 import { containersOf, type ProjectState } from '../projects/project-state.ts'
 import { modelOf } from '../relocation/container-model.ts'
+import { withMemoryVolumes } from '../relocation/memory-volumes.ts'
 import { inspectProject, type Original } from '../relocation/original.ts'
 import { currentInput } from '../relocation/suitability.ts'
 import { standbyChoices, type UnitChoice } from './standby-choices.ts'
@@ -42,7 +43,7 @@ export async function runningUnits(
   const services = askingServices(state)
   if (services.size === 0) return []
   const inspected = await inspectProject(resources, state)
-  const input = await currentInput(deployment, modelOf(state, inspected))
+  const input = await currentInput(deployment, await withMemoryVolumes(modelOf(state, inspected), inspected))
   for (const [name, service] of Object.entries(input.project.services))
     service.scale = record.containers.filter((each) => serviceOf(each) === name).length
   const conditions = startConditionsOf(

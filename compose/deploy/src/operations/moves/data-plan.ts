@@ -154,8 +154,7 @@ function exceptionOf(input: DataPlanInput, mount: SurveyedMount): Exception | un
       'Keep the data in a directory of its own, or mount the path read-only if it holds no data of the service.'
     return exception('is a system path', '', advice)
   }
-  const isLacking = from.type !== 'missing' && (to.type === 'missing' || (to.isEmpty && !from.isEmpty))
-  const lack = isLacking && `Provide it on ${target} first.`
+  const lack = to.isEmpty && !from.isEmpty && `Provide it on ${target} first.`
   return exception(isSystem ? 'is a system path' : 'is read-only', `The service uses the path of ${target}.`, lack)
 }
 

@@ -17,7 +17,6 @@ import { describeReport } from '../../resources/files/report.ts'
 import type { Resources } from '../../resources/resources.ts'
 import type { StoredRevision } from '../../resources/revisions/revision-files.ts'
 import { type DeployedCopy, findDeployedCopy } from './deployed-copies.ts'
-import { HostPathWarnings } from './host-path-warnings.ts'
 import type { LockedProject } from './locked-project.ts'
 import type { ProjectModel } from './project-planner.ts'
 import { containersOf } from './project-state.ts'
@@ -32,7 +31,6 @@ const mountKey = ({ path, isData }: ProjectMount): string => `${isData} ${path}`
 export type ProjectWithFiles = LockedProject & { files: DeployedFiles }
 
 export class DeployedFiles {
-  readonly pathWarnings: HostPathWarnings
   readonly #resources: Resources
   readonly #deployment: LockedProject
   readonly #onEdit: (service: string) => Promise<void>
@@ -45,7 +43,6 @@ export class DeployedFiles {
     this.#onEdit = onEdit
     this.#resources = resources
     this.#deployment = deployment
-    this.pathWarnings = new HostPathWarnings(resources)
     for (const host of resources.hosts.all)
       this.#known.set(host, new Map(this.mountsInUse(host).map((mount) => [mountKey(mount), mount])))
   }

@@ -31,6 +31,7 @@ import type { Resources } from '../../resources/resources.ts'
 import { markedHosts } from '../../store/host-records.ts'
 import { checkOwnership } from './data-ownership.ts'
 import { type DataLocation, searchData } from './data-search.ts'
+import { HostPathSurvey } from './host-path-survey.ts'
 import type { ProjectState } from './project-state.ts'
 import { ShareSurvey } from './share-survey.ts'
 
@@ -56,6 +57,7 @@ export interface ProjectModel {
 
 export class ProjectPlanner {
   readonly shares: ShareSurvey
+  readonly hostPaths: HostPathSurvey
   readonly #resources: Resources
   readonly #state: ProjectState
   readonly #data = new Map<string, DataLocation>()
@@ -70,6 +72,7 @@ export class ProjectPlanner {
     this.#resources = resources
     this.#state = state
     this.shares = new ShareSurvey(resources, state, (host) => this.usesDirectoryInPlace(host))
+    this.hostPaths = new HostPathSurvey(resources, state)
   }
 
   /** Calls must not overlap. Data that is missing or cannot be looked for counts as a conflict. */
@@ -102,10 +105,14 @@ export class ProjectPlanner {
   /** Calls must not overlap. */
   async inputOf({ project, directory }: ProjectModel): Promise<PlacementInput & { faults: Placement['conflicts'] }> {
     const sharedData = this.sharedDataOf({ project, directory })
-    const [{ hosts, networks }, located, all] = await Promise.all([
+    const [{ hosts, networks }, located, all, hostFiles] = await Promise.all([
       this.survey(),
       this.locate(dataOf(project, directory), directory, sharedData),
       namesOtherContainers(project) ? this.#resources.inventory.containers() : [],
+      this.hostPaths.unevenFiles(
+        { project: { ...project, sharedData }, directory },
+        this.#selectedServices ?? Object.keys(project.services),
+      ),
     ])
     const previous: PlacementInput['previous'] = {}
     const preferences: Record<string, string> = {}
@@ -149,6 +156,7 @@ export class ProjectPlanner {
       data: Object.fromEntries(located.filter(({ hosts }) => hosts.length > 0).map(({ key, hosts }) => [key, hosts])),
       networkData: located.flatMap(({ key, isOnNetwork }) => (isOnNetwork ? key : [])),
       anonymousVolumes,
+      hostFiles,
       containers: containerHosts(project, all),
       architectures: await this.#imageArchitectures(project, hosts),
       faults: located.flatMap(({ services, fault }) => (fault ? [{ services, message: fault }] : [])),

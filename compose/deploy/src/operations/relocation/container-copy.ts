@@ -34,7 +34,7 @@ export async function prepareCopy(
   const { images, files } = resources
   if (sharedIn(state.record.dataModes).length > 0)
     await provideShares(resources, deployment, target, await specificationOf(original))
-  await requirePaths(resources, deployment, target, hostPathsOf(state, original), host)
+  await requirePaths(resources, deployment, target, hostPathsOf(state, original), { origin: host })
   for (const use of await namedUsesOf(host, original.summary))
     await images.provideVersion(target, await withVersion(use))
   if (projectMounts.length === 0) return

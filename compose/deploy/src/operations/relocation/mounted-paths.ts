@@ -1,11 +1,13 @@
 /** What a container would mount on another host, and whether that host has the paths. */
 import { posix } from 'node:path'
+import { isNeverData } from 'registry/data-paths'
 import type { Host } from 'rollcall-core/engine/hosts'
 import type { MountList } from 'rollcall-core/model/backups/mount-list'
 import type { MountPoint } from 'rollcall-core/model/docker-shapes'
 import { Refusal } from 'rollcall-core/model/errors'
 import { pathOnHost } from 'rollcall-core/model/host-paths'
 import { listOf, union } from 'rollcall-core/model/lists'
+import { hostState } from 'rollcall-core/model/placement/drained-hosts'
 import { dataModesOn } from 'rollcall-core/model/project-record'
 import { requestedMounts } from 'rollcall-core/model/requested-project'
 import type { ContainerSpecification } from 'rollcall-core/model/revision'
@@ -13,6 +15,7 @@ import { identityOfSpecification } from 'rollcall-core/model/revision'
 import { isSharedPath } from 'rollcall-core/model/shared-data'
 import type { Resources } from '../../resources/resources.ts'
 import type { LockedProject } from '../projects/locked-project.ts'
+import type { ProjectState } from '../projects/project-state.ts'
 
 export function mountsOn(
   { state }: LockedProject,
@@ -50,11 +53,15 @@ export async function requireHostPaths(
     ),
   )
   const modes = dataModesOn(deployment.state.name, deployment.state.record, host.name)
+  const required = specifications
+    .flatMap(({ request }) => requestedMounts(request))
+    .flatMap(({ source, mustExist }) => (mustExist ? source : []))
   await requirePaths(
     resources,
     deployment,
     host,
     paths.filter((path) => !isSharedPath(modes, path)),
+    { required },
   )
   const data = specifications.flatMap(({ projectMounts }) => projectMounts).filter(({ isData }) => isData)
   if (data.length > 0) await deployment.adoptions.verify(host, undefined, data)
@@ -66,29 +73,51 @@ export async function requirePaths(...args: Parameters<typeof lackedPaths>): Pro
   const lacked = await lackedPaths(...args)
   if (lacked.length > 0)
     throw new Refusal(
-      `project ${state.name} mounts ${listOf(lacked)} from its host, which ${host.name} lacks. Copy the files to ${host.name}, and run the command again.`,
+      `project ${state.name} mounts ${listOf(lacked)} from its host, which ${host.name} lacks. Copy the files to ${host.name}, or create an empty directory if there were none, and run the command again.`,
     )
 }
 
+interface PathComparison {
+  /** The only host to compare with. A path that has no content there may be missing. */
+  origin?: Host
+  /** The paths that Docker would not create. */
+  required?: readonly string[]
+}
+
 /**
- * The paths that are missing on the host, or that are empty although they have content on a reachable host where the project mounts them.
- * @param origin the only host to compare with. A path that has no content there may be missing
+ * The paths that have no content on the host, although they have content on a reachable host where the project mounts them. A missing path
+ * also counts, unless the project is known to do without its content.
  */
 export async function lackedPaths(
   { files, hosts }: Resources,
   { state }: LockedProject,
   host: Host,
   paths: readonly string[],
-  origin?: Host,
+  { origin, required = [] }: PathComparison = {},
 ): Promise<string[]> {
   const facts = await files.examine(host, paths)
-  const lacked = origin ? [] : paths.filter((_path, at) => !facts[at]?.exists)
-  const empty = paths.filter((path, at) => !facts[at]?.hasData && !lacked.includes(path))
+  const missing = origin ? [] : paths.filter((_path, at) => !facts[at]?.exists)
+  const empty = paths.filter((_path, at) => !facts[at]?.hasData)
+  const lacked: string[] = []
+  // Some distributions lack files such as /etc/timezone.
+  const dispensable = missing.filter((path) => path.startsWith('/etc/') && isNeverData(path))
   for (const other of origin ? [origin] : hosts.all.filter((each) => each !== host && !hosts.failureOf(each))) {
-    const mounts = state.containers.flatMap((each) => (each.host === other.name && each.container.Mounts) || [])
-    const used = empty.filter((path) => origin || mounts.some(({ Source }) => Source === posix.resolve(path)))
+    const used = origin ? empty : empty.filter((path) => isUsedOn(state, other, path))
     const present = await files.examine(other, used)
     lacked.push(...used.filter((_path, at) => present[at]?.hasData))
+    dispensable.push(...used.filter((_path, at) => present[at]?.exists))
   }
-  return union(lacked)
+  // Sockets and devices never have content.
+  const isNeeded = (path: string): boolean =>
+    !dispensable.includes(path) || required.includes(path) || hostState.test(path) || path.startsWith('/dev/')
+  return union(missing.filter(isNeeded), lacked)
 }
+
+/** After `down`, any path of a host on which the project ran counts. */
+const isUsedOn = ({ containers, record }: ProjectState, { name }: Host, path: string): boolean =>
+  record.containers.length === 0
+    ? Object.values(record.services).some(({ replicas }) => Object.values(replicas).includes(name))
+    : containers.some(
+        ({ host, container }) =>
+          host === name && container.Mounts?.some(({ Source }) => Source === posix.resolve(path)),
+      )
