@@ -5,7 +5,18 @@ http:
     # Traefik repeats a request only if the container has not received it. Without a pause, the next attempt goes to the next container.
     rollcall-retry:
       retry: { attempts: 6 }
+    # For the routers of registrator/src/services/blocking-routers.ts.
+    rollcall-unavailable:
+      headers: { customRequestHeaders: { X-Rollcall-Unavailable: "yes" } }
   routers:
+# {{ if env "ENTRY_API_PATH" }}
+    # The API answers only below a secret path (registrator/src/entry/rejected-routers.ts).
+    rollcall-api:
+      entryPoints: [web]
+      rule: Host(`proxy.rollcall.invalid`) && Path(`{{ env "ENTRY_API_PATH" }}/api/rawdata`)
+      priority: 2000000004
+      service: api@internal
+# {{ end }}
     rollcall-ping:
       entryPoints: [web]
       rule: Host(`proxy.rollcall.invalid`)

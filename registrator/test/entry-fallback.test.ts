@@ -8,6 +8,7 @@ import { exited, reported } from '../../registry/test/reported-containers.ts'
 import { ProjectReporter } from '../../registry/test/web/project-reporter.ts'
 import { matchSnapshot } from '../../test/snapshot.ts'
 import { until } from '../../test/until.ts'
+import { unavailablePage } from '../src/entry/fallback-pages.ts'
 import { checkSite } from '../src/entry/site-checks.ts'
 import { LoopbackEntry, loopback } from './loopback-entry.ts'
 
@@ -152,6 +153,59 @@ describe('a request without a route', () => {
   it('differs from a request that a container has received, which gets 502', async () => {
     await entry.run('crash-1', 'Host(`crash.test`)', { respond: ({ socket }) => socket.destroy() })
     await entry.untilStatus(502, 'crash.test')
+  })
+
+  const login = ['traefik.http.middlewares.login.basicauth.users=ann:{SHA}secret']
+  const startLogin = () => entry.run('login-1', 'Host(`login.test`)', { tags: login })
+
+  it("gets 503 while another container's middleware is absent or unhealthy", async () => {
+    await entry.run('wiki-1', 'Host(`wiki.test`)', { labels: ['middlewares=login'] })
+    await settle()
+    assert.equal((await entry.untilStatus(503, 'wiki.test')).body, unavailablePage)
+    await startLogin()
+    await entry.untilStatus(401, 'wiki.test')
+    await agent.fail('service:login-1')
+    await entry.untilStatus(503, 'wiki.test')
+    await settle()
+    assert.equal(await statusOf('wiki.test'), 503)
+    await agent.deregisterService('login-1')
+  })
+
+  it('never reaches the site through a wider router while its middleware is absent', async () => {
+    const admin = ['rule=Host(`blog.test`) && PathPrefix(`/admin`)', 'middlewares=login']
+    await entry.run('blog-1', 'Host(`blog.test`)', { tags: admin.map((tag) => `traefik.http.routers.admin.${tag}`) })
+    await entry.untilStatus(200, 'blog.test')
+    assert.equal(await statusOf('blog.test', '/admin'), 503)
+    await startLogin()
+    await entry.untilStatus(401, 'blog.test', '/admin')
+    await agent.deregisterService('login-1')
+    await until('Traefik drops the middleware', async () => (await statusOf('blog.test', '/admin')) !== 401)
+    assert.equal(await statusOf('blog.test', '/admin'), 503)
+  })
+
+  it("is reported with Traefik's reason if Traefik rejects the router", async () => {
+    await entry.run('umlaut-1', 'Host(`bücher.test`)')
+    await entry.run('typo-1', 'Host(`typo.test`)', { labels: ['entrypoint=websecure'] })
+    await entry.run('resolver-1', 'Host(`resolver.test`)', { labels: ['tls.certresolver=myresolver'] })
+    await entry.run('plain-1', 'Host(`plain.test`)', { labels: ['entrypoints=web,https'] })
+    const needless = ['rule=Host(`last.test`)', 'entrypoints=http'].map((tag) => `traefik.http.routers.needless.${tag}`)
+    await entry.run('last-1', 'Host(`last.test`)', { tags: needless })
+    await entry.untilStatus(200, 'last.test')
+    const conditions = await entry.rejectedRouters()
+    const faults = Object.fromEntries(conditions.map(({ subject, reason, facts }) => [subject, reason ?? facts]))
+    assert.deepEqual(Object.keys(faults).sort(), ['admin', 'plain', 'resolver', 'typo', 'umlaut', 'wiki'])
+    assert.equal(faults.wiki, 'middleware "login@consulcatalog" does not exist')
+    assert.equal(faults.plain, `entryPoint "https" doesn't exist`)
+    assert.match(faults.umlaut, /non-ASCII characters are not allowed/)
+    assert.deepEqual(faults.typo, { dropped: 'yes' })
+    assert.deepEqual(faults.resolver, { resolver: 'myresolver', resolvers: 'letsencrypt' })
+  })
+
+  it("gets nothing from Traefik's API without the secret path, even through a router to api@internal", async () => {
+    await entry.run('dashboard-1', 'Host(`dashboard.test`)', { labels: ['service=api@internal'] })
+    await entry.untilStatus(200, 'dashboard.test', '/secret/api/version')
+    for (const path of ['/', '/api/rawdata', '/api/version', '/dashboard/'])
+      assert.equal(await statusOf('dashboard.test', path), 404, path)
   })
 
   it("goes to the user's own catch-all router", async () => {

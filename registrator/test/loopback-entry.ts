@@ -12,6 +12,7 @@ import { text } from 'node:stream/consumers'
 import type { TLSSocket } from 'node:tls'
 import { connect } from 'registry/connect'
 import type { Millis } from 'registry/model'
+import type { Condition } from 'registry/notice-debouncer'
 import { Cluster, Process } from '../../registry/test/processes/cluster.ts'
 import { flagsOf } from '../../scripts/installer/join/traefik.ts'
 import { freePort } from '../../test/free-port.ts'
@@ -22,6 +23,8 @@ import { challengeRelay, relayPort } from '../src/entry/challenge-relay.ts'
 import { DeployedSites } from '../src/entry/deployed-sites.ts'
 import { fallbackPages, fallbackPort } from '../src/entry/fallback-pages.ts'
 import { ProxyHealth, requestProxy } from '../src/entry/proxy-request.ts'
+import { rejectedRouters } from '../src/entry/rejected-routers.ts'
+import { withBlockingRouters } from '../src/services/blocking-routers.ts'
 import { withAddressTag } from '../src/services/traefik-labels.ts'
 
 interface Page {
@@ -33,6 +36,7 @@ interface Page {
 
 const root = `${import.meta.dirname}/../..`
 export const loopback = '127.0.0.1'
+const apiPath = '/secret'
 const portNames = ['http', 'https', 'ownChallenges', 'acme', 'acmeManagement', 'dns', 'dnsManagement'] as const
 
 export class LoopbackEntry {
@@ -69,16 +73,19 @@ export class LoopbackEntry {
     this.#skippedTime += time
   }
 
-  /** Registers a container with one router. Its page is its ID. */
+  /** Registers a container with one router. Its page is its ID. `labels` belong to that router, and `tags` are complete. */
   async run(
     id: string,
     rule: string,
-    { labels = [], respond }: { labels?: string[]; respond?: RequestListener } = {},
+    { labels = [], tags = [], respond }: { labels?: string[]; tags?: string[]; respond?: RequestListener } = {},
   ): Promise<void> {
     const [Name = ''] = id.split('-')
     const Port = await this.listen(createServer(respond ?? ((_, response) => response.end(id))))
-    const tags = [`rule=${rule}`, ...labels].map((label) => `traefik.http.routers.${Name}.${label}`)
-    const Tags = withAddressTag(['traefik.enable=true', ...tags], `${loopback}:${Port}`)
+    const routerTags = [`rule=${rule}`, ...labels].map((label) => `traefik.http.routers.${Name}.${label}`)
+    const Tags = withAddressTag(
+      withBlockingRouters(['traefik.enable=true', ...routerTags, ...tags]),
+      `${loopback}:${Port}`,
+    )
     const Check = { TTL: '1h', Status: 'passing' } as const
     await this.client.agent.registerService({ ID: id, Name, Address: loopback, Port, Tags, Check })
   }
@@ -95,6 +102,11 @@ export class LoopbackEntry {
       const page = await this.visit(site, path)
       return page.status === status ? page : undefined
     })
+  }
+
+  rejectedRouters(): Promise<Condition[]> {
+    const api = { host: loopback, port: this.ports.http, basePath: apiPath, resolvers: ['letsencrypt'] }
+    return rejectedRouters(this.client, api)
   }
 
   async hasCertificate(site: string): Promise<boolean> {
@@ -216,9 +228,10 @@ export class LoopbackEntry {
     // The default keys take many seconds on a busy machine.
     const options =
       '--global.checknewversion=false --log.nocolor=true --certificatesresolvers.letsencrypt.acme.keytype=EC256'
-    const flags = flagsOf({ setting: () => options }, entry, `${cluster.host(1).address}:8500`).map(onLoopback)
+    const flags = flagsOf({ setting: () => options }, entry, `${cluster.host(1).address}:8500`, apiPath).map(onLoopback)
     const program = execFileSync(`${root}/scripts/tools/peer-traefik.sh`, { encoding: 'utf8' }).trim()
     this.#traefik = this.#spawn(program, flags, {
+      ENTRY_API_PATH: apiPath,
       ENTRY_HTTPS: 'yes',
       ENTRY_WEBSECURE: 'yes',
       LEGO_CA_CERTIFICATES: 'acme.pem',

@@ -16,12 +16,14 @@ export const unavailablePage = `<!doctype html>
 </html>
 `
 const retryAfterSeconds = 10
+/** The middleware `rollcall-unavailable` in `compose/traefik-routes.yml` sets this header. */
+const blockedHeader = 'x-rollcall-unavailable'
 
 export function fallbackPages(sites: Pick<DeployedSites, 'isUnavailable'>): Server {
   // Traefik closes idle connections. If this server closed one, a request that is on its way would get status 502.
   return createServer({ keepAliveTimeout: 0 }, async ({ headers, url = '' }, response) => {
     const host = (headers.host ?? '').toLowerCase().replace(/\.?(:\d*)?$/, '')
-    if (await sites.isUnavailable(host, url)) {
+    if (blockedHeader in headers || (await sites.isUnavailable(host, url))) {
       response.statusCode = 503
       response.setHeader('Content-Type', 'text/html; charset=utf-8')
       response.setHeader('Retry-After', retryAfterSeconds)

@@ -12,6 +12,7 @@
  *
  *   CONSUL_HTTP_ADDR, CONSUL_HTTP_TOKEN_FILE   environment: the agent
  *   ENTRY_HTTPS, ENTRY_HOOK                    environment: `yes` if Traefik serves HTTPS, and the path of the hook
+ *   ENTRY_API_PATH, ENTRY_RESOLVERS            environment: the secret path of Traefik's API, and Traefik's certificate resolvers
  *   ROLLCALL_HOST, ROLLCALL_ADDRESS            environment: this host
  */
 import { asProgram, connect } from 'registry/connect'
@@ -25,13 +26,20 @@ import { runProxyCompanion } from './proxy-process.ts'
 
 async function main(): Promise<void> {
   const [command, address = ''] = process.argv.slice(2)
-  const { ENTRY_HTTPS, ENTRY_HOOK: hook, ROLLCALL_HOST: host = '' } = process.env
+  const {
+    ENTRY_HTTPS,
+    ENTRY_API_PATH: basePath,
+    ENTRY_RESOLVERS,
+    ENTRY_HOOK: hook,
+    ROLLCALL_HOST: host = '',
+  } = process.env
   const log = createLog({ minLevel: 'info', format: 'text', now: () => new Date().toISOString(), write: console.log })
   const client = () => connect({ timeout: 5_000 }, process.env, asProgram('registrator'))
   const stopped = new AbortController()
   for (const name of ['SIGTERM', 'SIGINT']) process.on(name, () => stopped.abort())
   const context = () => ({ client: client(), host, log, signal: stopped.signal })
-  if (command === 'proxy') await runProxyCompanion(context(), { hasHttps: ENTRY_HTTPS === 'yes', hook })
+  const api = basePath ? { basePath, resolvers: ENTRY_RESOLVERS?.match(/[^,]+/g) ?? [] } : undefined
+  if (command === 'proxy') await runProxyCompanion(context(), { hasHttps: ENTRY_HTTPS === 'yes', hook, api })
   else if (command === 'await-hook') await awaitHook()
   else if (command === 'try-hook') await tryHook(hook ?? '')
   else if (command === 'floating-ip') await runFloatingAddress(context(), address)

@@ -13,12 +13,15 @@ import { fallbackPages, fallbackPort } from './fallback-pages.ts'
 import { runHook, saveHookResult } from './hook.ts'
 import { type ProxyAddress, ProxyHealth } from './proxy-request.ts'
 import { register } from './registration.ts'
+import { rejectedRouters, type TraefikApi } from './rejected-routers.ts'
 import { checkSite, findSites } from './site-checks.ts'
 
 interface ProxySettings {
   hasHttps: boolean
   /** The path of the entry hook. */
   hook: string | undefined
+  /** Undefined if the sidecar cannot use Traefik's API. */
+  api: Omit<TraefikApi, keyof ProxyAddress> | undefined
 }
 
 const ownProxy: ProxyAddress = { host: proxyContainer, port: 80 }
@@ -54,8 +57,10 @@ class ProxyCompanion {
   readonly #debouncer = new NoticeDebouncer(siteGracePeriod)
   /** Only remembers when each reported condition has begun. */
   readonly #startTimes = new NoticeDebouncer(0)
+  readonly #routerDebouncer = new NoticeDebouncer(siteGracePeriod)
   #otherProxies: ProxyAddress[] = []
   #siteConditions: Condition[] = []
+  #routerConditions: Condition[] = []
   /** null until the catalog has been read: the claim of the previous process may still count. */
   #claim: string | undefined | null = null
   #hookFailure: string | undefined
@@ -73,7 +78,7 @@ class ProxyCompanion {
 
   run(): Promise<unknown> {
     const context = this.#context
-    const { hook } = this.#settings
+    const { hook, api } = this.#settings
     const indexes = { proxies: 0, role: 0 }
     return Promise.all([
       repeat(context, 'report to the agent', async () => {
@@ -94,6 +99,7 @@ class ProxyCompanion {
         return 0
       }),
       repeat(context, 'check the sites', () => this.#checkSites()),
+      api && repeat(context, 'check the routers', () => this.#checkRouters({ ...ownProxy, ...api })),
       hook &&
         repeat(context, 'choose the host that runs the entry hook', async () => {
           indexes.role = await this.#followRole(hook, indexes.role)
@@ -117,11 +123,17 @@ class ProxyCompanion {
     return siteIntervals[isUnsettled ? 'afterFailure' : 'usual']
   }
 
+  async #checkRouters(api: TraefikApi): Promise<Millis> {
+    const found = this.#health.isUp ? await rejectedRouters(this.#context.client, api) : []
+    this.#routerConditions = this.#routerDebouncer.update(found, performance.now(), Date.now())
+    return siteIntervals[found.length > 0 ? 'afterFailure' : 'usual']
+  }
+
   async #report(): Promise<void> {
     const { client, signal } = this.#context
     const { isUp } = this.#health
     const conditions = [
-      ...(isUp ? this.#siteConditions : [{ kind: entryNotices.proxy }]),
+      ...(isUp ? [...this.#siteConditions, ...this.#routerConditions] : [{ kind: entryNotices.proxy }]),
       ...(this.#hookFailure ? [{ kind: entryNotices.hook, reason: this.#hookFailure }] : []),
     ]
     const state = JSON.stringify([conditions, this.#claim])

@@ -35,6 +35,9 @@ export async function requestProxy(request: ProxyRequest): Promise<IncomingMessa
   return response.on('error', () => {})
 }
 
+/** The host name of Rollcall's own routes. */
+export const proxySite = 'proxy.rollcall.invalid'
+
 const pingTimeout: Millis = 3_000
 /** The status of Traefik's service `noop`. */
 const pingStatus = 418
@@ -54,7 +57,7 @@ export class ProxyHealth {
   }
 
   async check(): Promise<boolean> {
-    const ping = { ...this.#proxy, site: 'proxy.rollcall.invalid', path: '/', timeout: pingTimeout }
+    const ping = { ...this.#proxy, site: proxySite, path: '/', timeout: pingTimeout }
     const response = await requestProxy(ping).catch(() => undefined)
     this.#failures = response?.destroy().statusCode === pingStatus ? 0 : this.#failures + 1
     return this.isUp

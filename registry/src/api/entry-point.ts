@@ -5,6 +5,7 @@
 import { privateNetworkService } from '../model.ts'
 import { recoveryService } from './backup-reports.ts'
 import { isSiteUrl, reportLimits } from './container-reports.ts'
+import { labelsOfTags } from './traefik/labels.ts'
 
 export const proxyContainer = 'rollcall-traefik'
 
@@ -35,9 +36,28 @@ export const entryNotices = {
   certificate: 'site-certificate',
   /** The site responds as Traefik does without a route. Programs in Go send the same page, so this is no failure. */
   route: 'site-route',
+  /** The subject is the name of a router that Traefik rejects. The reason is Traefik's error, or empty if one of `routerFacts` is set. */
+  router: 'rejected-router',
   proxy: 'proxy-failure',
   hook: 'entry-hook',
 } as const
+
+/** The facts of a notice about a router. */
+export const routerFacts = {
+  /** `yes` if Traefik has dropped the router while reading the catalog. Only Traefik's log has the reason. */
+  isDropped: 'dropped',
+  unknownResolver: 'resolver',
+  /** Traefik's certificate resolvers, separated by commas. */
+  resolvers: 'resolvers',
+} as const
+
+/** Begins the id of the problem about a router with the fact `isDropped`. The router and its service follow, after slashes. */
+export const droppedRouterProblem = 'dropped-router'
+
+/** Begins the name of a router that answers while Traefik rejects the router with the rest of the name. */
+export const blockingRouterPrefix = 'rollcall-unavailable-'
+
+export const isTraefikImage = (image: string): boolean => /(^|\/)traefik([:@][^/]*)?$/.test(image)
 
 /** The common names of the certificates that an entry host presents for a name without a certificate. */
 export const defaultCertificateNames = { traefik: 'TRAEFIK DEFAULT CERT', placeholder: 'No certificate yet' } as const
@@ -57,7 +77,7 @@ export const siteName = (url: string): string => url.replace(/^https?:\/\//, '')
 /** The sites of the Traefik tags of a service. Rollcall's Traefik ignores a service without `traefik.enable=true`. */
 export function sitesInTags(tags: readonly string[]): string[] {
   if (!tags.includes('traefik.enable=true')) return []
-  return siteUrls(Object.fromEntries(tags.flatMap((tag) => (tag.startsWith('traefik.') ? [tag.split(/=(.*)/s)] : []))))
+  return siteUrls(labelsOfTags(tags))
 }
 
 /** The sites of Traefik's `Host` rules. TLS is often set on the entry point, so a site is HTTP only if its router names entry points for HTTP alone. */

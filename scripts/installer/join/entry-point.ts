@@ -36,15 +36,18 @@ export function saveEntryFiles(host: Installation, entry: EntryPlan): void {
 }
 
 /** The container relays challenges, checks the sites and runs the hook. */
-export function startCompanion(host: Installation, { email, hook, hookSettings }: EntryPlan, agent: string): void {
-  if (!docker`network inspect ${proxyNetwork}`.succeeds())
-    docker`network create --label rollcall.settings= ${proxyNetwork}`.must()
+export function startCompanion(
+  host: Installation,
+  { email, hook, hookSettings }: EntryPlan,
+  agent: string,
+  api: { path: string; resolvers: string[] },
+): void {
   const image = hook ? 'entry' : 'registrator'
   const program = entryProgram(
     host,
     image,
     agent,
-    command`--network ${proxyNetwork} -e ENTRY_HTTPS=${email && 'yes'}
+    command`--network ${proxyNetwork} -e ENTRY_HTTPS=${email && 'yes'} -e ENTRY_API_PATH=${api.path} -e ENTRY_RESOLVERS=${api.resolvers.join(',')}
     ${when(hook, command`-v ${entryPath(host, 'hook')}:/entry-hook:ro -e ENTRY_HOOK=/entry-hook -e ROLLCALL_ADDRESS=${host.outerAddress}`)}
     ${when(hookSettings, '--env-file', entryPath(host, 'hookSettings'))}`,
   )

@@ -2,7 +2,7 @@
  * Starts a Traefik for the containers of all hosts (docs/guides/traefik.md). Traefik is no service of the Compose project, because one
  * of those services creates the private network. In a secured cluster, Traefik has this host's read-only token.
  */
-import { hasImage, inspect, removeContainer, showLog } from '../host/engine.ts'
+import { hasImage, inspect, inspectImage, removeContainer, showLog } from '../host/engine.ts'
 import {
   changedSettings,
   companionContainer,
@@ -22,7 +22,7 @@ import { urlHost } from '../lib/addresses.ts'
 import { certificateFile } from '../lib/certificate-file.ts'
 import { type Command, command, docker, when } from '../lib/command.ts'
 import { fail } from '../lib/errors.ts'
-import { lastLine, wordsOf } from '../lib/text.ts'
+import { lastLine, sha256, wordsOf } from '../lib/text.ts'
 import { pause, stopwatch } from '../lib/waiting.ts'
 import { separateCertificates } from '../migrations/certificates.ts'
 import { awaitHook, holdProviderAddress, saveEntryFiles, startCompanion, startFloatingAddress } from './entry-point.ts'
@@ -50,7 +50,12 @@ export async function startTraefik(host: Installation, entry: EntryPlan): Promis
     )
   const agent = `${urlHost(!bind || bind === '0.0.0.0' || host.isInTunnel ? host.dnsBind : bind)}:8500`
   holdProviderAddress(host, entry)
-  if (hasOwnRoutes(host)) startCompanion(host, entry, agent)
+  if (hasOwnRoutes(host) && !docker`network inspect ${proxyNetwork}`.succeeds())
+    docker`network create --label rollcall.settings= ${proxyNetwork}`.must()
+  const apiPath = secretApiPath(host, image)
+  const flags = flagsOf(host, entry, agent, apiPath)
+  const resolvers = [...new Set(flags.flatMap((flag) => /^--certificatesresolvers\.([^.]+)/i.exec(flag)?.[1] ?? []))]
+  if (hasOwnRoutes(host)) startCompanion(host, entry, agent, { path: apiPath, resolvers })
   else {
     removeEntryPoint(host)
     say(
@@ -61,7 +66,7 @@ export async function startTraefik(host: Installation, entry: EntryPlan): Promis
     host,
     entry,
     image,
-    command`${containerOptions(host, entry)} ${image} ${flagsOf(host, entry, agent)}`,
+    command`${containerOptions(host, entry)} -e ENTRY_API_PATH=${apiPath} ${image} ${flags}`,
   )
   await awaitTraefik()
   startFloatingAddress(host, entry.floatingIp)
@@ -84,6 +89,20 @@ export function stopTraefik(host: Installation): void {
   say('Traefik has been removed from this host')
 }
 
+/**
+ * The path below which Traefik's API tells the sidecar about rejected routers, or '' for no API. The path comes from the network's ID,
+ * which is random, stays the same, and is known only to the users of this host's Docker.
+ */
+function secretApiPath(host: Installation, image: string): string {
+  // The user has an API of their own, or lets Traefik skip some routers.
+  const hasOtherUse = /--api\b|consulcatalog\.(constraints|prefix)/i.test(host.setting('TRAEFIK_OPTIONS'))
+  const version = inspectImage(image, '{{index .Config.Labels "org.opencontainers.image.version"}}')
+  const lacksBasePath = /^v?(2|3\.[0-2])\./.test(version)
+  if (!hasOwnRoutes(host) || hasOtherUse || lacksBasePath) return ''
+  const networkId = docker`network inspect --format {{.Id}} ${proxyNetwork}`.must()
+  return networkId && `/${sha256(networkId)}`
+}
+
 const containerOptions = (host: Installation, { email, acmeCaFile, dnsProvider, dnsCredentials }: EntryPlan): Command =>
   command`--restart unless-stopped -p 80:80 -e SERVICE_IGNORE=1 --security-opt no-new-privileges:true --log-driver json-file --log-opt max-size=10m
     ${when(host.isSecure, command`-v ${host.project}_client-credentials:/credentials:ro -e CONSUL_HTTP_TOKEN_FILE=/credentials/token`)}
@@ -95,6 +114,7 @@ export function flagsOf(
   host: Pick<Installation, 'setting'>,
   { email, acmeServer, dnsProvider }: Pick<EntryPlan, 'email' | 'acmeServer' | 'dnsProvider'>,
   agent: string,
+  apiPath: string,
 ): string[] {
   const flags: string[] = []
   const hasRoutes = hasOwnRoutes(host)
@@ -112,6 +132,7 @@ export function flagsOf(
   set('providers', 'providersthrottleduration=200ms')
   set('serverstransport', 'forwardingtimeouts.dialtimeout=2s')
   if (hasRoutes) set('providers.file', 'filename=/rollcall-routes.yml', 'watch=false')
+  if (apiPath) set('api', `basepath=${apiPath}`, 'dashboard=false')
   if (email) {
     // On the published entry point, Traefik's own router for challenges would outrank the relay.
     if (hasRoutes) set('entrypoints.acme', 'address=127.0.0.1:8099')

@@ -9,6 +9,7 @@ import {
   retriedOrderFact,
 } from '../../api/entry-point.ts'
 import type { Notice } from '../../api/notices.ts'
+import { labelsOfTags, settingOf, traefikElements } from '../../api/traefik/labels.ts'
 import { count, shortened } from '../../lib/counts.ts'
 import { shellWord } from '../../lib/shell-word.ts'
 import type { ClusterState, HostState } from '../cluster-state.ts'
@@ -32,6 +33,7 @@ import {
 import { hasLostDeployedService, hostStep } from './host-problems.ts'
 import { collapseAbove, type NextStep, type Problem } from './problem.ts'
 import { restoreAdvice } from './project-problems.ts'
+import { type RouterProblem, routerProblems } from './router-problems.ts'
 
 type Explanation = Pick<Problem, 'detail' | 'next' | 'lostHost' | 'brief'>
 
@@ -40,11 +42,21 @@ export function siteProblems(state: ClusterState, others: readonly Problem[]): P
   const sites = sitesOf(state)
   const proxies = entryHosts(state).filter(hasWorkingProxy)
   const entryFault = entryFaultOf(state, proxies)
-  const outages = sites.flatMap((site) => outageOf(site, state, proxies, entryFault, others) ?? [])
-  const certificates = sites.flatMap((site) => certificateProblem(site, proxies) ?? [])
+  const routers = routerProblems(state, proxies)
+  const routerOf = ({ name }: Site) => routers.find((each) => each.sites.includes(name))
+  const outages = sites.flatMap(
+    (site) =>
+      (!entryFault && routerOutage(site, routerOf(site), proxies)) ||
+      (outageOf(site, state, proxies, entryFault, others) ?? []),
+  )
+  const rejections = routers.flatMap(({ problem }) =>
+    outages.some(({ next }) => next === problem.next) ? [] : problem,
+  )
+  const certificates = sites.flatMap((site) => (routerOf(site) ? [] : (certificateProblem(site, proxies) ?? [])))
   const entryProblems = [...sharedAddresses(state), ...missingHttps(proxies), ...proxies.flatMap(hookProblem)]
   return [
     ...collapseAbove(outages, (each) => each, many('sites', 'are down or failing')),
+    ...rejections,
     ...collapseAbove(certificates, (each) => each, many('site-certificates', 'lack a valid certificate')),
     ...entryProblems.map((problem) => ({ ...problem, affectedProjects: projectsOf(sites) })),
   ]
@@ -80,6 +92,21 @@ function entryFaultOf(state: ClusterState, proxies: readonly HostState[]): Expla
     detail: `No host holds the floating address ${floatingAddressOf(standby)}. Another host usually takes the address within five seconds.`,
     next: stepOn(standby, `docker logs --tail 20 ${floatingService}`),
   }
+}
+
+/** Undefined while another router serves the site. */
+function routerOutage(
+  site: Site,
+  router: RouterProblem | undefined,
+  proxies: readonly HostState[],
+): Problem | undefined {
+  const { name } = site
+  const isUnrouted = (host: HostState) =>
+    noticeOn(host, entryNotices.route, name) ?? noticeOn(host, entryNotices.site, name)
+  if (router === undefined || !proxies.every(isUnrouted)) return undefined
+  const { problem } = router
+  const detail = phrase`${problem.title}. ${problem.detail}`
+  return { ...problem, id: `${problem.id}/${name}`, title: `${name} is down`, downSite: name, detail }
 }
 
 function outageOf(
@@ -181,6 +208,13 @@ function certificateProblem(site: Site, proxies: readonly HostState[]): Problem 
     affectedProjects: projectsOf([site]),
     title: `${name} ${reason} on ${hostNames(hosts)}`,
   } as const
+  const router = routerWithoutResolver(site)
+  if (router !== undefined)
+    return {
+      ...problem,
+      detail: phrase`The router ${router} has labels for TLS but no certificate resolver, so Traefik orders no certificate. Add the label ${code(`traefik.http.routers.${router}.tls.certresolver=letsencrypt`)}, and deploy it.`,
+      next: { address: address('services'), label: 'View services', command: 'docker rollcall compose up -d' },
+    }
   if (facts[retriedOrderFact])
     return {
       ...problem,
@@ -192,6 +226,17 @@ function certificateProblem(site: Site, proxies: readonly HostState[]): Problem 
     detail: phrase`Traefik cannot obtain or renew the certificate, which browsers require. Check that the domain leads to a proxy, and that port 80 of every proxy is reachable from the other hosts. ${code(`docker logs ${proxyContainer}`)} on ${first.node.name} has the reason. Traefik orders the certificate again when it restarts.`,
     next: stepOn(first, `docker restart ${proxyContainer}`),
   }
+}
+
+/** A router with its own labels for TLS does not get the resolver of the entry point. Undefined if any router of the site has a resolver. */
+function routerWithoutResolver({ backends }: Site): string | undefined {
+  const routers = backends
+    .flatMap(({ instance }) => traefikElements(labelsOfTags(instance.service.tags ?? [])))
+    .filter((each) => each.kind === 'routers' && settingOf(each, 'entrypoints') !== 'web')
+  const lacksResolver = routers.every(
+    (each) => settingOf(each, 'tls') === 'true' && !settingOf(each, 'tls.certresolver'),
+  )
+  return lacksResolver ? routers[0]?.name : undefined
 }
 
 function sharedAddresses(state: ClusterState): Problem[] {
