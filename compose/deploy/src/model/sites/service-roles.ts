@@ -2,7 +2,7 @@
 import type { ComposeService } from 'rollcall-core/model/placement/compose-project'
 
 export type ServiceRole =
-  /** A Traefik of the project. Rollcall's Traefik reads the same labels, and so replaces that service. */
+  /** A Traefik of the project. Rollcall's Traefik can replace that service. */
   | 'traefik'
   /** A proxy that obtains certificates, and redirects to HTTPS, by default. */
   | 'caddy'

@@ -36,7 +36,7 @@ export function ownProxyNotes(name: string, service: ComposeService): string[] {
   const role = roleOf(name, service)
   if (role === 'traefik')
     return [
-      `Rollcall's Traefik reads the same labels, so you can also remove ${name}. Each site needs the label traefik.enable=true.`,
+      `Rollcall's Traefik can also replace ${name}, but has its own entry points and certificate resolver. Remove ${name}, give each site the label traefik.enable=true, and run "docker rollcall plan", which names the labels to change.`,
     ]
   if (role === 'caddy')
     return [

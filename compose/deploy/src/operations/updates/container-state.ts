@@ -52,7 +52,7 @@ function quoted(heading: string, text: string): string[] {
 }
 
 /** Without a terminal, Docker puts a header of eight bytes before each piece of output. */
-function withoutFrames(log: Buffer): Buffer {
+export function withoutFrames(log: Buffer): Buffer {
   const pieces: Buffer[] = []
   for (let at = 8; at <= log.length; at += log.readUInt32BE(at - 4) + 8)
     pieces.push(log.subarray(at, at + log.readUInt32BE(at - 4)))
