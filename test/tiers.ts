@@ -147,7 +147,7 @@ export const testRows: readonly TestRow[] = [
   ['test/docker/gate/nat', 'release', 'nat', 900],
   ['test/docker/gate/first-user', 'release', 'install', 450],
   ['test/docker/gate/{upgrade,rollback}', 'release', 'install', 1200],
-  ['registrator/test/entry-{addresses,certificates,fallback}', 'release', 'deploy', 30],
+  ['registrator/test/entry-{addresses,certificates,fallback,labels}', 'release', 'deploy', 30],
   ['compose/test/slow/ownership', 'release', 'deploy', 60],
   ['compose/test/slow/laptop', 'release', 'deploy', 60],
   ['compose/test/slow/log-pages', 'release', 'web', 15],

@@ -12,6 +12,7 @@ import { typedTruth } from 'registry/typed-values'
 import { composeServiceOf } from '../docker/compose-labels.ts'
 import { type Container, portText } from '../docker/container.ts'
 import { swarmServiceId } from '../docker/swarm.ts'
+import { withBlockingRouters } from './blocking-routers.ts'
 import { authorityOf, type CheckTarget, configuredCheck } from './configured-check.ts'
 import { defaultCheck } from './default-check.ts'
 import { type DockerCheckResult, type DockerCheckRules, dockerCheckResult } from './docker-check.ts'
@@ -297,7 +298,10 @@ function serviceOf(
     Name: name.text,
     Address: port.address,
     Port,
-    Tags: withAddressTag(tags, authorityOf({ address: port.address || rules.hostAddress, port: Port })),
+    Tags: withAddressTag(
+      withBlockingRouters(tags),
+      authorityOf({ address: port.address || rules.hostAddress, port: Port }),
+    ),
     Meta: { ...meta, ...ownerMeta(rules.owner, container.id) },
     EnableTagOverride: isTrue(metadata.values.get('enable_tag_override')),
     ...(weights === undefined ? {} : { Weights: weights }),

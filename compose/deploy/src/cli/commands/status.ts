@@ -12,6 +12,7 @@ import { resourcesOf } from '../../resources/resources.ts'
 import { tokenAdvice } from '../access/deploy-token.ts'
 import { balanceLines, balanceReport } from '../balance/balance-report.ts'
 import { parseOperands, UsageError } from '../command-line.ts'
+import { withRouterReason } from '../sites/router-reasons.ts'
 import { withLaptopStep } from '../warnings/laptop-steps.ts'
 import { statusWarnings } from '../warnings/status-warnings.ts'
 import { type DataWarning, dataWarnings } from './data-warnings.ts'
@@ -45,7 +46,8 @@ export async function status(
   for (const text of unsupportedHostTexts(opened.hosts.all)) log(`Warning: ${text}`)
   const forLaptop = withLaptopStep({ agent: cluster.Agent, project: name })
   const found = reportOf(cluster, projects, project)
-  const report = { ...found, Problems: found.Problems.map(forLaptop) }
+  const problems = await Promise.all(found.Problems.map((problem) => withRouterReason(opened, problem)))
+  const report = { ...found, Problems: problems.map(forLaptop) }
   const DataWarnings = await dataWarnings(resources, projects, name).catch((error): DataWarning[] => {
     log(`Warning: cannot look for data that was left behind or has no backup: ${oneLine(messageOf(error))}`)
     return []

@@ -97,12 +97,6 @@ describe("the warning about a site's port", () => {
       notExposed: sitePortWarnings('web', { labels: withPort('8000') }, [80]),
     }))
 
-  it('names a rule that has a URL instead of a name', () => {
-    const rule = 'Host(`www.shop.test`) || Host(`https://shop.test/`)'
-    const [warning = ''] = sitePortWarnings('web', { labels: { 'traefik.http.routers.web.rule': rule } }, [80])
-    assertMentions(warning, 'https://shop.test/', 'Host(`shop.test`)')
-  })
-
   it('is not given if the port is clear', () => {
     assert.deepEqual(sitePortWarnings('web', { labels }, [80]), [])
     assert.deepEqual(sitePortWarnings('web', { labels, expose: ['80'] }, [80, 443]), [])

@@ -1,5 +1,5 @@
 /**
- * Warns of a site whose requests may match no rule, or go to the wrong port. The registrator offers Traefik the ports that a container exposes
+ * Warns of a site whose requests may go to the wrong port. The registrator offers Traefik the ports that a container exposes
  * or publishes. Without a label for the port, Traefik gets the lowest of these ports. Pure.
  */
 import { typedTruth } from 'registry/typed-values'
@@ -29,16 +29,5 @@ export function sitePortWarnings(name: string, service: ComposeService, imagePor
     if (ports.length === 1 || isChosen) return undefined
     return `${name} exposes the ports ${listOf(ports.map(String))}, and Traefik sends the requests to the lowest port, ${lowest}. Name the site's port in a label of ${name}, such as ${label}: "${likelyHttpPort(service, imagePorts) ?? lowest}".`
   }
-  return [...ruleWarnings(name, service), ...siteTargetsOf(service.labels).flatMap((target) => warningOf(target) ?? [])]
-}
-
-/** A URL in a rule matches no request, and Traefik reports no error. */
-function ruleWarnings(name: string, { labels = {} }: ComposeService): string[] {
-  const rules = Object.entries(labels).filter(([key]) => /^traefik\.http\.routers\.[^.]+\.rule$/i.test(key))
-  return rules.flatMap(([key, rule]) =>
-    [...`${rule}`.matchAll(/\bHost\(\s*[`"]([^`"]*\/[^`"]*)[`"]/g)].map(([, url = '']) => {
-      const host = url.replace(/^\w+:\/\//, '').replace(/[/:].*/, '')
-      return `the label ${key} of ${name} has "${url}", which matches no request; expected a name without a scheme or a path. Write Host(\`${host}\`).`
-    }),
-  )
+  return siteTargetsOf(service.labels).flatMap((target) => warningOf(target) ?? [])
 }

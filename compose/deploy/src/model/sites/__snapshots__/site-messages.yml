@@ -62,7 +62,7 @@ a service that publishes Traefik's ports is refused with the keys to write if ev
         - To serve the site through Rollcall's Traefik, give web `ports: !override ["222:22"]`, `expose: ["3000"]` and Traefik's labels in an override file.
     ownTraefik: |-
       Cannot place web: Traefik uses port 80/tcp on host1; Traefik uses port 80/tcp on host2.
-        - To serve the site through Rollcall's Traefik, give web `ports: !reset []` in an override file. Rollcall's Traefik reads the same labels, so you can also remove web. Each site needs the label traefik.enable=true.
+        - To serve the site through Rollcall's Traefik, give web `ports: !reset []` in an override file. Rollcall's Traefik can also replace web, but has its own entry points and certificate resolver. Remove web, give each site the label traefik.enable=true, and run "docker rollcall plan", which names the labels to change.
 a service that publishes Traefik's ports runs on another host, with a warning:
   - - "web runs on host2, because Traefik uses port 80 on host1. Names that point to host1 do not lead to that port of web. To serve the site through Rollcall's Traefik, give web `ports: !reset []`, `expose: [\"3000\"]` and Traefik's labels in an override file. To keep the port without this warning, add the label rollcall.host=host2."
 the warning about a site's port names the label to add or to correct:
