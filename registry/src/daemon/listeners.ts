@@ -28,7 +28,7 @@ import type { Logger } from './logger.ts'
 import type { Notifications } from './notifications.ts'
 import { serviceResolver } from './service-resolver.ts'
 import { removeStaleSocket, setSocketPermissions } from './unix-socket.ts'
-import { webPage } from './web-page/web-page.ts'
+import { browserHostNames, webPage } from './web-page/web-page.ts'
 
 /** The ports in use; -1 for those that are off. */
 export interface ListeningPorts {
@@ -124,6 +124,7 @@ function httpSettings(config: AgentConfig): HttpSettings {
     waitDefault: config.waits.default,
     waitMax: config.waits.max,
     mayWrite: writeAccessFilter(writers),
+    hostNames: browserHostNames(config),
     responseHeaders,
     blockEndpoints,
     useCache,

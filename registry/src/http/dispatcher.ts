@@ -4,6 +4,7 @@
  *
  *     timeRequest               for the metrics
  *     refuseBySettings          blocked paths, wrong verbs, clients that may not write
+ *     refuseForeignSite         another site's requests through a browser, while no token is needed
  *     holdForFirstToken         between the first leader and the token of `acl.tokens.initial_management`
  *     noteRefusedRegistrator    a registrator whose token is refused becomes a notice
  *     authorize                 the token; from here on the agent is restricted to it
@@ -30,6 +31,7 @@ import { bufferedResponse, type HttpResponse, text } from './response.ts'
 import { endpointCall, type Route, Router } from './router.ts'
 import { errorResponse } from './steps/error-response.ts'
 import { holdForFirstToken } from './steps/first-token.ts'
+import { refuseForeignSite } from './steps/foreign-site.ts'
 import { noteRefusedRegistrator } from './steps/refused-registrator.ts'
 import { RequestAccess } from './steps/request-access.ts'
 import * as steps from './steps/request-steps.ts'
@@ -81,6 +83,7 @@ export class Dispatcher {
       [
         steps.timeRequest,
         steps.refuseBySettings(encode),
+        refuseForeignSite,
         holdForFirstToken(api, services),
         noteRefusedRegistrator(api, services),
         steps.authorize(this.#access, encode),

@@ -34,6 +34,8 @@ export interface HttpSettings {
   rates?: RequestRates | undefined
   /** `http_config.allow_write_http_from`: whether a client at that address may write. Absent: all may. */
   mayWrite?: ((address: string) => boolean) | undefined
+  /** The names besides addresses and `localhost` under which a browser may use the API of an unsecured agent. */
+  hostNames: readonly string[]
   /** `http_config.use_cache`; when false, `?cached` has no effect. */
   useCache: boolean
 }
@@ -49,6 +51,7 @@ export const httpSettingsDefault: HttpSettings = {
   sessionTtlMin: 10_000,
   responseHeaders: {},
   blockEndpoints: [],
+  hostNames: [],
   useCache: true,
 }
 

@@ -1,23 +1,4 @@
-/**
- * Which requests may reach the page. The API takes requests from anywhere, as Consul's does; a browser, however, runs scripts of
- * other sites. So the page answers only under names that no other site can have (a site that points its own DNS name to this agent
- * could otherwise read everything here), and takes forms of its own pages only.
- */
-
-/** `[::1]:8500` has the host `::1`. */
-function hostOf(header: string): string {
-  const bracketed = /^\[([^\]]*)\](:\d+)?$/.exec(header)?.[1]
-  return (bracketed ?? header.replace(/:\d+$/, '')).toLowerCase().replace(/\.$/, '')
-}
-
-const addressPattern = /^(\d{1,3}(\.\d{1,3}){3}|[0-9a-f:.]*:[0-9a-f:.%]*)$/
-
-/** @param header the `Host` header; undefined or '' from clients that are no browsers */
-export function isOwnHost(header: string | undefined, names: readonly string[]): boolean {
-  if (header === undefined || header === '') return true
-  const host = hostOf(header)
-  return addressPattern.test(host) || host === 'localhost' || host.endsWith('.localhost') || names.includes(host)
-}
+/** A browser runs scripts of other sites, so the page takes forms of its own pages only. See also `lib/own-host.ts`. */
 
 /** Whether a form came from a page of this agent. Browsers send `Origin` with every form. */
 export function isOwnForm(host: string | undefined, headers: Headers): boolean {

@@ -71,7 +71,7 @@ async function ownPage(
     log,
     build: rollcallVersion,
     valueBytesMax: config.http.bodies.value,
-    hostNames: [...ownNames(config), ...web.hostNames],
+    hostNames: browserHostNames(config),
     dashboard: web.dashboard,
     dns: pageDns(config, agent, io, closers),
     sliceTurn: singleTurns(io.turn),
@@ -88,10 +88,10 @@ export function presentedCertificates(tls: Pick<AgentTls, 'certificates'>): Pres
   return tls.certificates().map(({ file, facts: { notBefore, notAfter } }) => ({ file, notBefore, notAfter }))
 }
 
-/** The names of this host, and those that our DNS has for it. */
-function ownNames({ nodeName, domain, alternateDomain, datacenter }: AgentConfig): string[] {
+/** The names of this host, those that our DNS has for it, and those of `-ui-host-name`. */
+export function browserHostNames({ nodeName, domain, alternateDomain, datacenter, web }: AgentConfig): string[] {
   const names = [`${nodeName}.node`, `${nodeName}.node.${datacenter}`, 'consul.service', `consul.service.${datacenter}`]
   const domains = [domain, alternateDomain].filter((each) => each !== '')
   const found = domains.flatMap((each) => names.map((name) => `${name}.${each.replace(/\.$/, '')}`))
-  return [nodeName, hostname(), ...found].map((name) => name.toLowerCase())
+  return [nodeName, hostname(), ...found, ...(web?.hostNames ?? [])].map((name) => name.toLowerCase())
 }
