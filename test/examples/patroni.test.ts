@@ -18,6 +18,12 @@ const user = process.getuid?.() === 0 ? ['--reuid=postgres', '--regid=postgres',
 
 /** The rights that the page of the examples gives to Patroni. */
 const rules = /-name=patroni -rules='([^']+)'/.exec(readFileSync(join(root, 'compose/examples/README.md'), 'utf8'))?.[1]
+/** The variables with which compose.yml protects the control API. */
+const apiLogin = Object.fromEntries(
+  readFileSync(join(root, 'compose/examples/patroni/compose.yml'), 'utf8')
+    .matchAll(/(PATRONI_RESTAPI_(?:USERNAME|PASSWORD)): (.*)/g)
+    .map(([, name, value = '']) => [name, value.includes('$') ? password : value]),
+)
 const acl = { enabled: true, default_policy: 'deny', tokens: { initial_management: 'root' } }
 
 interface Entry {
@@ -48,6 +54,7 @@ describe('the example of PostgreSQL with Patroni', () => {
       PATRONI_POSTGRESQL_DATA_DIR: join(home, 'data'),
       PATRONI_RESTAPI_LISTEN: `${address}:8008`,
       PATRONI_RESTAPI_CONNECT_ADDRESS: `${address}:8008`,
+      ...apiLogin,
       PATRONI_SUPERUSER_PASSWORD: password,
       PATRONI_REPLICATION_PASSWORD: password,
     }
@@ -90,6 +97,10 @@ describe('the example of PostgreSQL with Patroni', () => {
     try {
       start('host1', first)
       await until('there is a primary', async () => (await found('primary')).includes(first), patience)
+      const reload = async (headers = {}) =>
+        (await fetch(`http://${first}:8008/reload`, { method: 'POST', headers })).status
+      assert.equal(await reload(), 401)
+      assert.equal(await reload({ Authorization: `Basic ${btoa(`patroni:${password}`)}` }), 202)
       for (const [at, address] of others.entries()) start(`host${at + 2}`, address)
       const senders = (condition: string) =>
         query(first, `SELECT pid FROM pg_stat_replication WHERE ${condition}`).match(/\d+/g) ?? []

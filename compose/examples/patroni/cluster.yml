@@ -16,6 +16,8 @@ x-server: &server
 x-environment: &environment
   PATRONI_SUPERUSER_PASSWORD: "${POSTGRES_PASSWORD:?set POSTGRES_PASSWORD}"
   PATRONI_REPLICATION_PASSWORD: "${POSTGRES_PASSWORD}"
+  PATRONI_RESTAPI_USERNAME: patroni
+  PATRONI_RESTAPI_PASSWORD: "${POSTGRES_PASSWORD}"
   PATRONI_CONSUL_TOKEN: "${PATRONI_TOKEN:?set PATRONI_TOKEN to the token from ../README.md}"
   # The servers' names resolve only within the project.
   PATRONI_CONSUL_REGISTER_SERVICE: "false"
