@@ -43,6 +43,7 @@ export class DaemonDouble {
       }
       if (url.pathname === '/info') json(200, { ID: this.id(), Name: 'host3' })
       else if (url.pathname === '/containers/json') json(200, [this.#listed()])
+      else if (url.pathname === '/networks/spanning') json(200, { Labels: { 'rollcall.network.id': 'abc' } })
       else if (url.pathname === `/containers/${this.container.Id}/json`) json(200, this.container)
       else if (url.pathname.includes('/broken')) {
         response.writeHead(500)

@@ -27,6 +27,8 @@ export interface RaftIndexes {
 
 /** Names the address and port of a service in the private network of all hosts, among its tagged addresses. */
 export const privateNetworkTag = 'rollcall'
+/** Names the published port of an instance whose own address is for Traefik, among its tagged addresses. DNS answers with this port. */
+export const publishedPortTag = 'published'
 /** The service whose instances are the hosts of the private network. A host may register only its own. */
 export const privateNetworkService = 'rollcall-network'
 

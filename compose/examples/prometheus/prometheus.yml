@@ -27,6 +27,10 @@ scrape_configs:
       - source_labels: [__meta_consul_service_metadata_prometheus_io_scheme]
         regex: (https?)
         target_label: __scheme__
+      # The catalog has a site at the address that only Traefik reaches.
+      - source_labels: [__meta_consul_service_metadata_published_address]
+        regex: (.+)
+        target_label: __address__
       - source_labels: [__meta_consul_service]
         target_label: service
       - source_labels: [__meta_consul_node]

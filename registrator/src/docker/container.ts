@@ -34,6 +34,8 @@ export interface Network {
   address6: string
   /** The host's address in this network, or a router's. */
   gateway?: string
+  /** Whether `docker rollcall` has created the network on several hosts. Set only for a deployed site that publishes a port. */
+  spansHosts?: boolean
 }
 
 /** The state of a container that does not run. */

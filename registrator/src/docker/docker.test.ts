@@ -39,6 +39,20 @@ describe('dockerEngine', () => {
     else process.env.DOCKER_HOST = dockerHost
   })
 
+  it('knows which networks of a deployed site span hosts', async () => {
+    const { Id, Config, NetworkSettings } = daemon.container
+    Config.Labels = { 'traefik.enable': 'true', 'rollcall.dns': '' }
+    NetworkSettings.Networks = {
+      back: { NetworkID: 'removed', IPAddress: '172.20.0.2' },
+      front: { NetworkID: 'spanning', IPAddress: '10.216.8.2' },
+    }
+    const networks = (await engine.inspect(Id))?.networks ?? []
+    assert.deepEqual(
+      networks.filter(({ spansHosts }) => spansHosts).map(({ name }) => name),
+      ['front'],
+    )
+  })
+
   it('knows the engine, its containers, and that one is gone', async () => {
     assert.deepEqual(await engine.identity(), { id: 'ENGINE', name: 'host3' })
     const listed = await engine.list()

@@ -10,6 +10,7 @@ import { connect } from 'node:net'
 import { join } from 'node:path'
 import Docker from 'dockerode'
 import type { Millis } from 'registry/model'
+import { partLabels } from 'registry/spanning-networks'
 import { type Container, containerFromInspect, type InspectResponse, type Protocol } from './container.ts'
 import {
   type ContainerSummary,
@@ -21,6 +22,7 @@ import {
 } from './engine.ts'
 import { signalNumber } from './signals.ts'
 import type { SwarmService } from './swarm.ts'
+import { isDeployedSite } from './traefik-site.ts'
 
 const callDeadline: Millis = 10_000
 
@@ -53,6 +55,16 @@ export function dockerEngine(
   const address = engineAddressOf(host)
   const docker = dockerAt(address)
   const inTime = <T>(call: Call<T>) => withDeadline(deadline, call)
+  /** The network may have been removed since, and a proxy may refuse the request. */
+  async function spansHosts(networkId: string): Promise<boolean> {
+    try {
+      const { Labels } = await inTime(() => docker.getNetwork(networkId).inspect())
+      return Labels?.[partLabels.id] !== undefined
+    } catch (error) {
+      if (statusOf(error) === 403 || statusOf(error) === 404) return false
+      throw error
+    }
+  }
   return {
     async identity() {
       // dockerode's types lack the options of this method.
@@ -92,7 +104,10 @@ export function dockerEngine(
     async inspect(id): Promise<Container | undefined> {
       try {
         const inspected = await inTime((abortSignal) => docker.getContainer(id).inspect({ abortSignal }))
-        return containerFromInspect(inspected as unknown as InspectResponse)
+        const container = containerFromInspect(inspected as unknown as InspectResponse)
+        if (container.published.length > 0 && isDeployedSite(container.labels))
+          for (const network of container.networks) network.spansHosts = await spansHosts(network.id)
+        return container
       } catch (error) {
         if (statusOf(error) === 404) return undefined
         throw inspectErrorIfReachable(error)

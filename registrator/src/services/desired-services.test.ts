@@ -386,6 +386,59 @@ describe('desiredServices', () => {
       assert.equal(registered({ labels: { ...compose, 'rollcall.dns': '' } }), undefined)
     })
 
+    describe('of a deployed site that publishes its port', () => {
+      const deployed = { 'traefik.enable': 'true', 'rollcall.dns': '' }
+      const local = { name: 'blog_back', id: '', address: '172.20.0.2', address6: '' }
+      const spanning = { name: 'blog_default', id: '', address: '10.216.8.2', address6: '', spansHosts: true }
+      const shared = { name: 'rollcall', id: '', address: '10.210.1.2', address6: '' }
+      const site = (more: Partial<Container> = {}) =>
+        service(
+          { labels: both, hasDefaultChecks: true },
+          { labels: deployed, networks: [local, spanning], networkMode: local.name, ...more },
+        )
+      const routeOf = (more: Partial<Container> = {}): string => `${site(more).Address}:${site(more).Port}`
+
+      it('lead Traefik through a network that spans hosts', () => {
+        assert.equal(routeOf(), '10.216.8.2:6379')
+        assert.deepEqual(site().Tags, ['traefik.enable=true', 'rollcall.address=10.216.8.2:6379'])
+        assert.equal(routeOf({ networks: [local, shared] }), '10.210.1.2:6379')
+        const published = base.published.map((port) => ({
+          ...port,
+          bindings: [{ address: '127.0.0.1', hostPort: 80 }],
+        }))
+        assert.equal(routeOf({ networks: [shared], published }), '10.210.1.2:6379')
+      })
+
+      it('leave the published port to other containers', () => {
+        assert.equal(routeOf({ networks: [local] }), '10.0.0.5:10000')
+        assert.equal(routeOf({ labels: { 'traefik.enable': 'true' } }), '10.0.0.5:10000')
+        assert.equal(routeOf({ labels: { ...deployed, 'traefik.enable': 'false' } }), '10.0.0.5:10000')
+        assert.equal(routeOf({ env: ['SERVICE_IP=10.0.0.9'] }), '10.0.0.9:10000')
+      })
+
+      it('leave the published port to checks, DNS and Prometheus', () => {
+        assert.equal(site().Checks[0]?.TCP, '10.0.0.5:10000')
+        assert.equal(site({ env: ['SERVICE_CHECK_HTTP=/up'] }).Checks[0]?.HTTP, 'http://10.0.0.5:10000/up')
+        assert.deepEqual(site().TaggedAddresses, { published: { Address: '10.0.0.5', Port: 10000 } })
+        const { Meta } = site({ labels: { ...deployed, 'prometheus.io/scrape': 'true' } })
+        assert.equal(Meta.published_address, '10.0.0.5:10000')
+      })
+
+      it("name the container's own port for Traefik's health check, and leave that port's instance alone", () => {
+        const labels = { ...deployed, 'traefik.http.services.web.loadbalancer.healthcheck.port': '9000' }
+        const probe = { containerPort: 9000, protocol: 'tcp' as const, bindings: [{ address: '', hostPort: 19000 }] }
+        const container = named('a', {
+          labels,
+          networks: [spanning],
+          networkMode: spanning.name,
+          published: [...base.published, probe],
+        })
+        const [web, other] = desiredServices([container], { ...rules, labels: both }).services
+        assert.ok(web?.Tags.includes('traefik.http.services.web.loadbalancer.healthcheck.port=9000'))
+        assert.equal(`${other?.Address}:${other?.Port}`, '10.0.0.5:19000')
+      })
+    })
+
     it("change what Traefik watches when a site's container runs at another address", () => {
       const compose = { 'com.docker.compose.project': 'blog', 'com.docker.compose.service': 'web' }
       const deployed = { ...compose, 'traefik.enable': 'true', 'rollcall.dns': '' }

@@ -6,7 +6,7 @@
  */
 
 import { type CheckRegistration, isUnsafeInPath, type ServiceRegistration } from 'registry/client'
-import { type Millis, privateNetworkTag } from 'registry/model'
+import { type Millis, privateNetworkTag, publishedPortTag } from 'registry/model'
 import { generationOf } from 'registry/replacements'
 import { typedTruth } from 'registry/typed-values'
 import { composeServiceOf } from '../docker/compose-labels.ts'
@@ -184,7 +184,11 @@ function addServices(examined: Examined, namesOf: PortNames, context: ServicesCo
   if (common === undefined) desired.retained.add(container.id)
   const names = new Map([...ignoreReasons].map(([port, reason]) => [port, reason ?? namesOf(port)]))
   const registered = examined.ports.filter((port) => typeof names.get(port) !== 'string')
-  const { additionsFor, warnings: labelWarnings, isLocalSite } = additionsFromLabels(container, registered, rules)
+  const {
+    additionsFor,
+    warnings: labelWarnings,
+    isLocalSite,
+  } = additionsFromLabels(container, registered.map(portForTraefik), rules)
   // A port that settings ignore is meant to be missing.
   if (registered.length > 0 || ignoreReasons.size === 0) labelWarnings.forEach(warn)
   if (isLocalSite) desired.localSites.push(container.id)
@@ -196,8 +200,8 @@ function addServices(examined: Examined, namesOf: PortNames, context: ServicesCo
   }
   for (const [port, found] of names) {
     const text = portText(port)
-    const decide = (outcome: Decision['outcome']) =>
-      desired.decisions.push({ container: container.id, port: text, addressRule: port.addressRule, outcome })
+    const decide = (outcome: Decision['outcome'], { addressRule } = port) =>
+      desired.decisions.push({ container: container.id, port: text, addressRule, outcome })
     if (condition === 'absent') decide({ ignored: 'the container is paused, stopping or not healthy yet' })
     else if (typeof found === 'string') decide({ ignored: found })
     else if (common === undefined) decide({ ignored: 'waiting for a URL that the -tags template fetches' })
@@ -234,10 +238,10 @@ function addServices(examined: Examined, namesOf: PortNames, context: ServicesCo
         registered,
         sharedAlias: shared?.alias,
       }
-      const { service, withheld } = serviceOf(examined, port, parts, rules)
+      const { service, withheld, offered } = serviceOf(examined, port, parts, rules)
       desired.services.push(service)
       if (condition !== undefined) desired.dockerChecks.set(id, condition)
-      decide({ service, nameRule: name.rule, withheld })
+      decide({ service, nameRule: name.rule, withheld }, offered)
     }
   }
 }
@@ -273,16 +277,25 @@ function serviceOf(
   port: ServicePort,
   { id, firstId, name, common, additions, registered, sharedAlias }: ServiceParts,
   rules: ServiceRules,
-): { service: DesiredService; withheld: string[] } {
-  const { metadata, reachablePort: Port } = port
-  const TaggedAddresses = taggedAddressesOf(port)
+): { service: DesiredService; withheld: string[]; offered: ServicePort } {
+  const { metadata } = port
   const weights = weightsOf(metadata, warn)
   const marks = { ...name.marks, sharedAlias, image: container.image }
   // While a port has two names, Traefik, Fabio and Prometheus go on seeing it once.
-  const attributes = name.isAdded ? new Map() : additions.attributes
+  const attributes = new Map(name.isAdded ? [] : additions.attributes)
   const tags = tagsOf(port, common, additions.tags).filter(
     (tag) => !name.isAdded || tag === hiddenTag || !/^(traefik\.|urlprefix-)/i.test(tag),
   )
+  // Traefik reads only the instance's own address. The checks, DNS and Prometheus go on using the published port.
+  const offered = tags.some(isRoutingTag) ? portForTraefik(port) : port
+  const { address: Address, reachablePort: Port } = offered
+  const published =
+    offered === port ? undefined : { address: port.address || rules.hostAddress, port: port.reachablePort }
+  const TaggedAddresses = {
+    ...taggedAddressesOf(port),
+    ...(published && { [publishedPortTag]: { Address: published.address, Port: published.port } }),
+  }
+  if (published && attributes.size > 0) attributes.set('published_address', authorityOf(published))
   const odd = splitList(metadata.values.get('tags') ?? '').find(
     (tag) => /^[^=]*[\s;[\]"]/.test(tag) && !/^(traefik\.|urlprefix-)/.test(tag),
   )
@@ -296,12 +309,9 @@ function serviceOf(
   const service = {
     ID: id,
     Name: name.text,
-    Address: port.address,
+    Address,
     Port,
-    Tags: withAddressTag(
-      withBlockingRouters(tags),
-      authorityOf({ address: port.address || rules.hostAddress, port: Port }),
-    ),
+    Tags: withAddressTag(withBlockingRouters(tags), authorityOf({ address: Address || rules.hostAddress, port: Port })),
     Meta: { ...meta, ...ownerMeta(rules.owner, container.id) },
     EnableTagOverride: isTrue(metadata.values.get('enable_tag_override')),
     ...(weights === undefined ? {} : { Weights: weights }),
@@ -315,7 +325,15 @@ function serviceOf(
       rules,
     ),
   }
-  return { service, withheld }
+  return { service, withheld, offered }
+}
+
+/** Traefik's requests to a published port would cross the provider's network unencrypted. */
+function portForTraefik(port: ServicePort): ServicePort {
+  if (port.siteNetwork === undefined) return port
+  const { name, address } = port.siteNetwork
+  const addressRule = `the container's address in the network ${name}, for Traefik`
+  return { ...port, address, reachablePort: port.containerPort, addressRule }
 }
 
 function taggedAddressesOf({ dualStack, privateAddress, containerPort, reachablePort: Port }: ServicePort) {

@@ -5,12 +5,11 @@
  */
 
 import { isLoopback } from 'registry/ip'
-import { nameserversLabel } from 'registry/spanning-networks'
 import { hostIn, typedHost } from 'registry/typed-values'
 import { composeServiceOf } from '../docker/compose-labels.ts'
 import { type Binding, byPortAndProtocol, type Container, type ExposedPort, type Network } from '../docker/container.ts'
 import { isPrivateNetwork } from '../docker/private-address.ts'
-import { isTraefikSite } from '../docker/traefik-site.ts'
+import { isDeployedSite } from '../docker/traefik-site.ts'
 import { portRanges, rangeReason } from './known-ports.ts'
 import { isTrue, type Metadata, metadataOf, namedPorts } from './metadata.ts'
 import type { Neighbours } from './neighbours.ts'
@@ -48,6 +47,8 @@ export interface ServicePort extends ExposedPort {
   dualStack: { ipv4: string; ipv6: string } | undefined
   /** Where containers of the private network reach a port that is published, too. */
   privateAddress: string | undefined
+  /** The container's network in which Traefik reaches a published port without leaving the private network. */
+  siteNetwork?: Network | undefined
   addressRule: string
   /** Index among the bindings of a port that is published several times. */
   binding: number
@@ -118,7 +119,12 @@ interface PortContext {
 }
 
 type PortAddress = Pick<ServicePort, 'address' | 'reachablePort' | 'addressRule'> &
-  Partial<Pick<ServicePort, 'dualStack' | 'privateAddress' | 'binding' | 'isPublished' | 'isIsolated' | 'unreachable'>>
+  Partial<
+    Pick<
+      ServicePort,
+      'dualStack' | 'privateAddress' | 'siteNetwork' | 'binding' | 'isPublished' | 'isIsolated' | 'unreachable'
+    >
+  >
 
 /** `warning`: why the port has no address although its settings ask for one. */
 type PortEndpoints = { endpoints: PortAddress[]; warning?: string }
@@ -146,7 +152,9 @@ function bridgeEndpoints(
     const addressRule = `the container's address in the network ${shared.name}, for Traefik`
     return { endpoints: [{ address: shared.address, reachablePort, addressRule, isIsolated: true }] }
   }
-  if (!inside && bindings.length > 0) {
+  // The network `rollcall` remains for a site whose port is published only on loopback.
+  if (!inside && bindings.length > 0 && shared === undefined) {
+    const siteNetwork = spanningProxyNetwork(container, holder, rules)
     // Each host has a loopback and a docker0 of its own, so that clients elsewhere would reach themselves.
     const isOwn = (address: string) => isLoopback(address) || address === rules.bridgeAddress || gateways.has(address)
     const hostAddress = rules.ip ?? rules.hostAddress
@@ -158,6 +166,7 @@ function bridgeEndpoints(
         : { address: published.address, addressRule: 'the address on which the port is published' }),
       reachablePort: published.hostPort,
       privateAddress: privateNetwork?.address,
+      siteNetwork,
       binding,
       isPublished: true,
       unreachable: isOnlyHere(published)
@@ -219,6 +228,7 @@ function withAddressOverride(
     address,
     addressRule,
     dualStack: undefined,
+    siteNetwork: undefined,
     unreachable: undefined,
   })
   const said = metadata.values.get('ip')
@@ -250,7 +260,7 @@ function proxyNetwork({ labels, networks }: Container, rules: AddressRules): str
  */
 function deployedProxyNetwork(container: Container, holder: Container, rules: AddressRules): Network | undefined {
   const { labels } = container
-  if (!(nameserversLabel in labels && rules.labels.has('traefik') && isTraefikSite(labels))) return undefined
+  if (!(rules.labels.has('traefik') && isDeployedSite(labels))) return undefined
   if (holder.networkMode === 'bridge') return undefined
   const networks = holder.networks.filter(({ address }) => address !== '')
   const project = composeServiceOf(container)?.project
@@ -260,6 +270,12 @@ function deployedProxyNetwork(container: Container, holder: Container, rules: Ad
     networks.find(({ name }) => !name.startsWith(`${project}_`)) ??
     networkOf(holder, undefined)
   )
+}
+
+/** The network that spans hosts in which Traefik reaches a container of `docker rollcall`, although the container publishes the port. */
+function spanningProxyNetwork(container: Container, holder: Container, rules: AddressRules): Network | undefined {
+  const networks = holder.networks.filter((network) => network.spansHosts || isPrivateNetwork(network))
+  return deployedProxyNetwork(container, { ...holder, networks }, rules)
 }
 
 /** The wanted network; without one, the network the container was started in, else the first by name with an address. */

@@ -5,7 +5,7 @@
 
 import type { AgentServiceShape, CheckRegistration, CheckShape } from 'registry/client'
 import { containerPhase, defaultCheckId, dockerCheckId } from 'registry/container-marks'
-import { privateNetworkTag } from 'registry/model'
+import { privateNetworkTag, publishedPortTag } from 'registry/model'
 import { comparedTags } from '../migrations/address-tag.ts'
 import { type Desired, type DesiredService, heartbeatId } from '../services/desired-services.ts'
 import { type DockerCheckResult, dockerCheckRegistration, unconfirmed } from '../services/docker-check.ts'
@@ -136,6 +136,8 @@ function difference(
   const isPrivate = ({ TaggedAddresses }: Pick<DesiredService, 'TaggedAddresses'>) =>
     TaggedAddresses?.[privateNetworkTag]
   if (isPrivate(actual) && !isPrivate(desired)) return 'it is no longer in the private network'
+  if (actual.TaggedAddresses?.[publishedPortTag] && !desired.TaggedAddresses?.[publishedPortTag])
+    return 'its port is no longer published'
   // Compare only checks with our own ids; other clients may have attached more checks to the service.
   const ids = [`service:${desired.ID}`, heartbeatId(desired.ID)]
   const present = ids.filter((id) => checks[id]?.ServiceID === desired.ID)

@@ -22,7 +22,7 @@ import { preferredInstances } from '../health/preferred-instances.ts'
 import { isHealthy } from '../health/worst-status.ts'
 import type { Random } from '../io/random.ts'
 import { formatIp, parseIp } from '../lib/ip.ts'
-import { type Instance, type Node, privateNetworkTag, versionMetaKey } from '../model.ts'
+import { type Instance, type Node, privateNetworkTag, publishedPortTag, versionMetaKey } from '../model.ts'
 import { hexLabel } from './address-names.ts'
 import type { DnsSettings } from './dns-options.ts'
 import { nameFrom, sameName, subjectOf, textOf, toOctets, zoneOf } from './name.ts'
@@ -144,6 +144,14 @@ function instanceAtWanAddress({ node, service, checks }: Instance): Instance {
     return { node: there, service: moved, checks }
   }
   return { node: there, service: { ...service, address: any, port, taggedAddresses }, checks }
+}
+
+/** A site at its published port, because only Traefik reaches the site's own address. */
+function instanceAtPublishedPort(instance: Instance): Instance {
+  const { [publishedPortTag]: published, [privateNetworkTag]: inside } = instance.service.taggedAddresses ?? {}
+  if (published === undefined) return instance
+  const taggedAddresses = inside === undefined ? {} : { [privateNetworkTag]: inside }
+  return { ...instance, service: { ...instance.service, ...published, taggedAddresses } }
 }
 
 /** An instance whose container is in the private network, at its own address and port there. */
@@ -443,7 +451,10 @@ class Lookup {
 
   #instances(found: readonly Instance[], ttl: number): Resolution {
     const isSrv = this.#question.type === types.SRV
-    const instances = this.#preferred(this.#settings.privateNetwork ? found.map(instanceInPrivateNetwork) : found)
+    const reachable = found.map(instanceAtPublishedPort)
+    const instances = this.#preferred(
+      this.#settings.privateNetwork ? reachable.map(instanceInPrivateNetwork) : reachable,
+    )
     const result = isSrv ? this.#srvRecords(instances, ttl) : this.#addressRecords(instances, ttl)
     return result.answers.length === 0 ? this.#noData() : result
   }

@@ -12,9 +12,16 @@ const redis = {
   Port: 32768,
   TaggedAddresses: { rollcall: { Address: '10.210.3.2', Port: 6379 } },
 }
+const site = {
+  Service: 'site',
+  Address: '10.216.8.2',
+  Port: 80,
+  TaggedAddresses: { published: { Address: '10.0.77.16', Port: 8080 } },
+}
 const store = storeWithCatalog([
   { Node: 'host3', Address: '10.0.77.17', Service: redis },
   { Node: 'host2', Address: '10.0.77.16', Service: { Service: 'web', Port: 80 } },
+  { Node: 'host2', Address: '10.0.77.16', Service: site },
 ])
 
 describe('DNS for containers of the private network', () => {
@@ -36,6 +43,13 @@ describe('DNS for containers of the private network', () => {
 
   it('finds services that are in no such network where they are', () => {
     assert.deepEqual(answers('web.service.consul'), ['10.0.77.16'])
+  })
+
+  it('finds a site at its published port, and not at the address for Traefik', () => {
+    for (const isPrivate of [true, false]) {
+      assert.deepEqual(answers('site.service.consul', isPrivate), ['10.0.77.16'])
+      assert.deepEqual(answers('site.service.consul SRV', isPrivate), ['1 1 8080 0a004d10.addr.dc1.consul.'])
+    }
   })
 
   it('takes a name without a domain for a service; other names of this kind are for a recursor', () => {
