@@ -127,7 +127,7 @@ export const testRows: readonly TestRow[] = [
   ['registry/test/sim/{agents,durability}', 'ci', 'consensus', 60],
   ['registry/test/sim/agent-{network-peers,suspected-hosts}', 'ci', 'agents'],
   [
-    'compose/test/slow/{compose-model,fence,misplaced-keys,nft,released-backups,released-installation,site-override}',
+    'compose/test/slow/{compose-model,fence,misplaced-keys,nft,port-advice,released-backups,released-installation,site-override}',
     'ci',
     'deploy',
     20,

@@ -144,7 +144,7 @@ export class ComposeUp {
       },
       hostConfig: {
         RestartPolicy: { Name: restart },
-        NetworkMode: project.services[service]?.network_mode?.match(/^container:.*/)?.[0] ?? network ?? 'none',
+        NetworkMode: project.services[service]?.network_mode?.match(/^(container:.*|host$)/)?.[0] ?? network ?? 'none',
         PortBindings: Object.fromEntries(
           ports.map(({ target, published, host_ip, protocol = 'tcp' }) => [
             `${target}/${protocol}`,
@@ -203,8 +203,9 @@ export class ComposeUp {
   }
 
   #hashOf(service: string): string {
-    const { environment, labels, image, volumes, secrets, hostname, user } = this.#run.project.services[service] ?? {}
-    return JSON.stringify({ ...environment, ...labels, image, volumes, secrets, hostname, user })
+    const { environment, labels, image, volumes, secrets, hostname, user, ports } =
+      this.#run.project.services[service] ?? {}
+    return JSON.stringify({ ...environment, ...labels, image, volumes, secrets, hostname, user, ports })
   }
 
   #call<T>(method: string, path: string, body?: object): Promise<T> {

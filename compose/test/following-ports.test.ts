@@ -12,7 +12,7 @@ import { UnitBench } from './unit-bench.ts'
 const ssh = { target: 22, published: '222' }
 const dns = { target: 5353, published: '53', protocol: 'udp' }
 const following = (value: string, ...ports: NonNullable<ComposeService['ports']>) => ({
-  labels: { 'rollcall.publish': value },
+  labels: { 'rollcall.publish': value, 'rollcall.public': '53/udp' },
   keys: { ports },
 })
 

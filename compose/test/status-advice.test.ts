@@ -18,9 +18,9 @@ import { withLaptopStep } from '../deploy/src/cli/warnings/laptop-steps.ts'
 const statusSources = [
   /^registry\/src\/diagnosis\/(problems|overview|projects)\//,
   /^registry\/src\/diagnosis\/cluster-status\.ts$/,
-  /^registry\/src\/api\/(overview|plugin\/public-databases)/,
+  /^registry\/src\/api\/(overview|plugin\/public-port-text)/,
   /^registry\/src\/agent\/members\/sync-problems\.ts$/,
-  /^compose\/deploy\/src\/cli\/(commands\/status|warnings\/(status-warnings|laptop-steps))\.ts$/,
+  /^compose\/deploy\/src\/cli\/(commands\/status|warnings\/(port-problems|laptop-steps))\.ts$/,
   /^compose\/deploy\/src\/cli\/balance\/balance-report\.ts$/,
   /^compose\/deploy\/src\/operations\/projects\/(former|uncovered)-data\.ts$/,
 ]

@@ -82,6 +82,25 @@ for (const peer of ['2', 'newest'])
           [/web-1|front/, /web-2|front/, /db|migrate|web/].map((others) => lines.filter((line) => !others.test(line))),
       ))
 
+    it('for a port with the address 0.0.0.0, and for a port without an address', async () => {
+      const ports = [
+        { target: 5432, published: '5432', host_ip: '0.0.0.0' },
+        { target: 6379, published: '6379' },
+      ]
+      for (const compose of [real, double]) {
+        const bench = new RollingBench(compose)
+        bench.usesSockets = true
+        try {
+          assert.equal(await bench.deploy({ web: { ...web(1), ports } }), 0)
+          const bindings = bench.containers.find(({ name }) => name === 'shop-web-1')?.hostConfig.PortBindings
+          assert.equal(bindings?.['5432/tcp']?.[0]?.HostIp, '0.0.0.0')
+          assert.equal(bindings?.['6379/tcp']?.[0]?.HostIp ?? '', '')
+        } finally {
+          bench.close()
+        }
+      }
+    })
+
     it('for a higher and a lower replica count', () =>
       compare(
         [1, 2, 1].map((replicas) => ({ web: web(1, {}, replicas) })),

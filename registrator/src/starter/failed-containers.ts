@@ -4,7 +4,6 @@
  * only containers with a restart policy and the label rollcall.starter.
  */
 
-import type { ListedContainer } from 'registry/public-databases'
 import { askEngine, Refusal } from './engine-request.ts'
 
 interface Inspected {
@@ -37,9 +36,9 @@ export class FailedContainers {
     }
   }
 
-  /** The running containers; none when the engine does not answer. */
-  running(): Promise<ListedContainer[]> {
-    return this.#ask<ListedContainer[]>('GET', '/containers/json').catch(() => [])
+  /** @throws Refusal, or Error when the engine does not answer */
+  read(path: string): Promise<unknown> {
+    return this.#ask('GET', path)
   }
 
   async #startOne(id: string): Promise<void> {

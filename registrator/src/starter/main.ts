@@ -18,7 +18,6 @@ import { statSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { networkInterfaces } from 'node:os'
 import { setTimeout as pause } from 'node:timers/promises'
-import { isPublicAddress } from 'registry/ip'
 import type { Condition } from 'registry/notice-debouncer'
 import { relayOf } from 'registry/resolv-conf'
 import { ProblemPoller } from '../notices/problem-poller.ts'
@@ -27,7 +26,7 @@ import { dnsRelay } from './dns-relay.ts'
 import { FailedContainers } from './failed-containers.ts'
 import { HostNameservers } from './host-nameservers.ts'
 import { connectionWay, PacketForwarding } from './packet-forwarding.ts'
-import { publicApi, publicDatabases } from './public-ports.ts'
+import { publicApi, publicPorts } from './public-ports.ts'
 import { reportToAgent, sendToAgent } from './report-to-agent.ts'
 import { sampleReporter } from './resources/sample-reporter.ts'
 import { Sampler } from './resources/sampler.ts'
@@ -55,11 +54,11 @@ function hostAddresses(): string[] {
   return Object.values(networkInterfaces()).flatMap((addresses = []) => addresses.map(({ address }) => address))
 }
 
-async function findPublicDatabases(containers: FailedContainers | undefined): Promise<Condition[]> {
+async function findPublicPorts(containers: FailedContainers | undefined): Promise<Condition[]> {
   // A host in a home network has a public IPv6 address too, but its router blocks incoming connections.
   const addresses = [endpointAddress, ...hostAddresses().filter((address) => !address.includes(':'))]
-  if (containers === undefined || !addresses.some(isPublicAddress)) return []
-  return publicDatabases(await containers.running(), addresses)
+  if (containers === undefined) return []
+  return publicPorts((path) => containers.read(path), addresses).catch(() => [])
 }
 
 function watchHost(containers: FailedContainers | undefined): void {
@@ -71,7 +70,7 @@ function watchHost(containers: FailedContainers | undefined): void {
     find: async () => [
       ...(AGENT_URL === '' ? [] : await forwarding.faults()),
       ...publicApi(HTTP_BIND, hostAddresses(), AGENT_URL === '' ? 'host' : 'bridge'),
-      ...(await findPublicDatabases(containers)),
+      ...(await findPublicPorts(containers)),
     ],
     report: (notices) => reportToAgent(AGENT_URL || HOST_AGENT_URL, process.env, notices),
     wall: Date.now,

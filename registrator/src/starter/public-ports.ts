@@ -1,8 +1,8 @@
 /** Finds the ports of this host that listen on a public address. The agent decides whether they deserve a warning. */
 import { isPublicAddress, isWildcard } from 'registry/ip'
 import type { Condition } from 'registry/notice-debouncer'
-import { publicApiKind, publicDatabaseKind } from 'registry/notices'
-import { isPublicPort, type ListedContainer, listedDatabasePorts } from 'registry/public-databases'
+import { publicApiKind, publicPortKinds } from 'registry/notices'
+import { findPublicPorts, type ReadEngine } from 'registry/running-ports'
 
 /**
  * @param httpBind HTTP_BIND of compose/.env
@@ -16,16 +16,22 @@ export function publicApi(httpBind: string, addresses: readonly string[], networ
 }
 
 /** @param hostAddresses the addresses at which the host is known to be reachable */
-export function publicDatabases(containers: readonly ListedContainer[], hostAddresses: readonly string[]): Condition[] {
-  return containers.flatMap((listed) => {
-    const container = listed.Names[0]?.slice(1) ?? ''
-    return listedDatabasePorts(listed)
-      .filter((port) => isPublicPort(port, hostAddresses))
-      .map(({ hostPort, containerPort, usesHostNetwork }) => ({
-        kind: publicDatabaseKind,
-        subject: `${container}:${hostPort}`,
-        facts: { container, hostPort, containerPort: `${containerPort}`, network: usesHostNetwork ? 'host' : 'bridge' },
-        gracePeriod: 0,
-      }))
-  })
+export async function publicPorts(read: ReadEngine, hostAddresses: readonly string[]): Promise<Condition[]> {
+  const found = await findPublicPorts(read, () => hostAddresses.some(isPublicAddress))
+  return found.map(
+    ({ kind, container, project, hostPort, containerPort, protocol, usesHostNetwork, isOnEveryHost }) => ({
+      kind: publicPortKinds[kind],
+      subject: `${container}:${hostPort}`,
+      facts: {
+        container,
+        project,
+        hostPort,
+        containerPort: `${containerPort}`,
+        protocol,
+        network: usesHostNetwork ? 'host' : 'bridge',
+        reach: isOnEveryHost ? 'cluster' : 'host',
+      },
+      gracePeriod: 0,
+    }),
+  )
 }

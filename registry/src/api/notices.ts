@@ -26,8 +26,8 @@ export const missingKeysKind = 'missing-login-keys'
 
 /** The starter reports that the HTTP API listens on a public address, the subject. The fact `network` is `host` or `bridge`. */
 export const publicApiKind = 'public-api'
-/** The starter reports a database port on a public address, with `container`, `hostPort`, `containerPort` and `network`. */
-export const publicDatabaseKind = 'public-database'
+/** The starter reports a guarded port without consent, with `container`, `project`, `hostPort`, `containerPort`, `protocol`, `network` and `reach`. */
+export const publicPortKinds = { database: 'public-database', site: 'public-site', relay: 'public-relay' } as const
 
 export const noticesMax = 50
 export const noticeFactsMax = 10

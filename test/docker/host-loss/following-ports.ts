@@ -49,7 +49,7 @@ export function followingPortTests(cluster: EntryCluster): void {
     command,
     ports: [port],
     volumes: ['data:/data'],
-    labels: { 'rollcall.host': 'host2,host3', 'rollcall.publish': label },
+    labels: { 'rollcall.host': 'host2,host3', 'rollcall.publish': label, 'rollcall.public': '53/udp' },
   })
   const sshCommand = () =>
     `ssh -F /dev/null -p 222 -i ${folder}/key -o ConnectTimeout=2 -o BatchMode=yes -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null`

@@ -48,7 +48,7 @@ export class Guestbook extends Project {
   deploy(): Promise<string> {
     const web = {
       ...program(server),
-      ...{ user: '0', restart: 'unless-stopped', ports: [`${followingPort}:8000`], volumes: ['entries:/book'] },
+      ...{ user: '0', restart: 'unless-stopped', ports: [`0.0.0.0:${followingPort}:8000`], volumes: ['entries:/book'] },
       labels: {
         'traefik.enable': 'true',
         'traefik.http.routers.book.rule': `Host(\`${siteName}\`)`,

@@ -100,7 +100,8 @@ export function setReplicaCount(service: ComposeService, count: number): void {
   if (service.deploy !== undefined) service.deploy.replicas = count
 }
 
-function newService(project: ComposeProject, request: ContainerRequest): ComposeService {
+/** Adds the request's networks to the project. */
+export function newService(project: ComposeProject, request: ContainerRequest): ComposeService {
   const { NetworkMode = '', PortBindings, Devices } = request.HostConfig
   const networks = [NetworkMode, ...Object.keys(request.NetworkingConfig?.EndpointsConfig ?? {})].filter(
     (network) => !/^(|default|bridge|host|none|container:.*)$/.test(network),

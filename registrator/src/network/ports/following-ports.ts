@@ -3,33 +3,12 @@
  * the label. Each host announces its containers with such ports in the Meta of its entry. Pure.
  */
 import { type Meta, metaCapacity, textAsMeta, textInMeta } from 'registry/meta-text'
+import { type Port, parsePorts, portText, publishLabel } from 'registry/port-lists'
 
-export const publishLabel = 'rollcall.publish'
+export { type Port, parsePorts, portText, publishLabel }
 
 /** Each port costs every host some firewall rules. */
 export const followingPortsMax = 100
-
-export interface Port {
-  port: number
-  protocol: 'tcp' | 'udp'
-}
-
-export const portText = ({ port, protocol }: { port: number; protocol: string }): string => `${port}/${protocol}`
-
-/** Reads a list such as `222/tcp, 53/udp, 5000-5009`. TCP is the default, as in Compose. */
-export function parsePorts(text: string): { ports: Port[]; invalid: string[] } {
-  const ports = new Map<string, Port>()
-  const invalid: string[] = []
-  for (const item of text.split(/[\s,]+/).filter(Boolean)) {
-    const [, start, end = start, suffix = 'tcp'] = /^(\d+)(?:-(\d+))?(?:\/(tcp|udp))?$/.exec(item.toLowerCase()) ?? []
-    const protocol = suffix as Port['protocol']
-    const first = Number(start)
-    const last = Number(end)
-    if (!(first >= 1 && first <= last && last <= 65_535)) invalid.push(item)
-    else for (let port = first; port <= last; port++) ports.set(portText({ port, protocol }), { port, protocol })
-  }
-  return { ports: [...ports.values()], invalid }
-}
 
 /** The ports of the agent, the join command and DNS, then those of the tunnel, its probes and its relays (docs/reference/ports.md). */
 const clusterPorts = new Set(

@@ -4,7 +4,7 @@ import { matchSnapshot } from '../../../../test/snapshot.ts'
 import { completed } from '../../../test/completed.ts'
 import { PageReader } from '../../../test/web/page-reader.ts'
 import type { AccessControl } from '../../agent/acl/access-control.ts'
-import { publicApiKind, publicDatabaseKind } from '../../api/notices.ts'
+import { publicApiKind, publicPortKinds } from '../../api/notices.ts'
 import { securityStages } from '../../store/cluster-security.ts'
 import { ChangeTimes, clusterStateSteps } from '../cluster-state.ts'
 import { plainText } from '../plain-text.ts'
@@ -45,15 +45,31 @@ describe('ports on a public address', () => {
     assert.doesNotMatch(warnings().join(), /bypass/)
   })
 
-  it('include published databases', () => {
-    report(publicDatabaseKind, 'blog-db-1:15432', { container: 'blog-db-1', hostPort: '15432', containerPort: '5432' })
-    assertMentions(warnings(), 'blog-db-1', '127.0.0.1:15432:5432')
-    matchSnapshot(warnings())
+  const problems = () => clusterProblems(completed(clusterStateSteps(reader.api)), new ChangeTimes(reader.api.view), 0)
+  const published = { container: 'blog-db-1', project: 'blog', hostPort: '15432', containerPort: '5432' }
+
+  it("are a problem of their project if they are a database's", () => {
+    report(publicPortKinds.database, 'blog-db-1:15432', published)
+    assert.deepEqual(warnings(), [])
+    assert.deepEqual(
+      problems().map(({ id, affectedProjects }) => ({ id, affectedProjects })),
+      [{ id: 'public-database/hosts/golden/blog-db-1:15432', affectedProjects: ['blog'] }],
+    )
   })
 
-  it("include a database in the host's network", () => {
-    const facts = { container: 'cache', hostPort: '6379', containerPort: '6379', network: 'host' }
-    report(publicDatabaseKind, 'cache:6379', facts)
-    matchSnapshot(warnings())
+  it('come with the lines for either intention', () => {
+    const textOf = (kind: string, facts: Record<string, string>): string => {
+      report(kind, 'subject', facts)
+      return problems()
+        .map(({ title, detail }) => plainText([title, '. ', detail]))
+        .join()
+    }
+    const { database, site, relay } = publicPortKinds
+    matchSnapshot({
+      published: textOf(database, published),
+      hostNetwork: textOf(database, { container: 'cache', hostPort: '6379', containerPort: '6379', network: 'host' }),
+      site: textOf(site, { container: 'web', hostPort: '8080', containerPort: '80', reach: 'cluster' }),
+      relay: textOf(relay, { container: 'mail', hostPort: '25', containerPort: '25', reach: 'cluster' }),
+    })
   })
 })

@@ -1,24 +1,17 @@
 /**
- * Ports that the internet may reach. These are warnings and not problems: an agent cannot see a provider's firewall, so they change
- * neither the headline nor the exit status of `registry status`, and send no notification.
+ * The warning about an unsecured cluster that the internet may reach. An agent cannot see a provider's firewall, so the warning changes
+ * neither the headline nor the exit status of `registry status`, and sends no notification.
  */
-import { publicApiKind, publicDatabaseKind } from '../../api/notices.ts'
-import { publicDatabaseAdvice, publicDatabaseIdPrefix, publicDatabaseTitle } from '../../api/plugin/public-databases.ts'
+import { publicApiKind } from '../../api/notices.ts'
 import { shortened } from '../../lib/counts.ts'
 import { isPublicAddress } from '../../lib/ip.ts'
-import type { ClusterApi, ClusterState, HostState } from '../cluster-state.ts'
-import { hostAddress } from '../links.ts'
+import type { ClusterApi, ClusterState } from '../cluster-state.ts'
 import { code, phrase } from '../phrase.ts'
 import type { Problem } from './problem.ts'
 
 type SecurityApi = Pick<ClusterApi, 'acl' | 'view' | 'configuration'>
 
-export const exposureWarnings = (api: SecurityApi, state: ClusterState): Problem[] => [
-  ...publicCluster(api, state),
-  ...state.hosts.flatMap(publicDatabases),
-]
-
-function publicCluster(api: SecurityApi, { hosts, isStillOpen }: ClusterState): Problem[] {
+export function exposureWarnings(api: SecurityApi, { hosts, isStillOpen }: ClusterState): Problem[] {
   const { ACLsEnabled, VerifyIncomingRPC } = api.configuration()
   if ((api.view.security.security !== undefined || ACLsEnabled === true) && api.acl.defaultPolicy === 'deny') return []
   const admitsAnyAgent = !isStillOpen && VerifyIncomingRPC !== true
@@ -52,21 +45,4 @@ function publicCluster(api: SecurityApi, { hosts, isStillOpen }: ClusterState): 
       },
     },
   ]
-}
-
-function publicDatabases({ node, notices }: HostState): Problem[] {
-  return notices
-    .filter(({ kind }) => kind === publicDatabaseKind)
-    .map(({ facts: { container = '', hostPort = '', containerPort, network } }) => {
-      const database = { hostPort, containerPort: Number(containerPort), usesHostNetwork: network === 'host' }
-      return {
-        id: publicDatabaseIdPrefix(node.name, container) + hostPort,
-        topic: 'access',
-        tone: 'warn',
-        host: node.name,
-        title: publicDatabaseTitle(container, node.name, database),
-        detail: publicDatabaseAdvice(database, code),
-        next: { address: hostAddress(node.name), label: 'View host', command: 'docker ps', on: node.name },
-      }
-    })
 }

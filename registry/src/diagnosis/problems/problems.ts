@@ -21,6 +21,7 @@ import { nameProblems } from './name-problems.ts'
 import { lostUplink, relayedNeighbours } from './path-problems.ts'
 import { downSites, type Problem } from './problem.ts'
 import { projectProblems } from './project-problems.ts'
+import { publicPortProblems } from './public-port-problems.ts'
 import { registrationProblems } from './registration-problems.ts'
 import { resourceProblems } from './resource-problems.ts'
 import { ruleProblems } from './rule-problems.ts'
@@ -76,6 +77,7 @@ export function clusterProblems(state: ClusterState, times: ChangeTimes, now: nu
     ...nameProblems(state),
     ...buildProblems(state),
     ...openCluster(state),
+    ...publicPortProblems(state),
     ...ruleProblems(state),
   ]
   problems.push(...missingNameProblems(state, problems), ...resourceProblems(state, problems))

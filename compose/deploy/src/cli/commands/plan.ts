@@ -38,7 +38,6 @@ import {
 import { type Resources, resourcesOf } from '../../resources/resources.ts'
 import { UsageError } from '../command-line.ts'
 import { missingSiteAdvice, siteWarnings } from '../sites/site-advice.ts'
-import { publicDatabaseWarnings } from '../warnings/public-databases.ts'
 import { backupTables, plannedBackups } from './backups/backup-table.ts'
 import { parseComposeArguments } from './compose-arguments.ts'
 import { dataTables, plannedData } from './data-table.ts'
@@ -175,7 +174,6 @@ export async function previewProject(resources: Resources, local: LocalProject):
       ...failoverWarnings(state, local, standbys),
       ...newPortWarnings(local, state.containers),
       ...dataWarnings,
-      ...(await publicDatabaseWarnings(resources, local, (name) => Object.values(services[name]?.replicas ?? {}))),
       ...(await shareWarnings(planner, local, standbys, services)),
       ...(await siteWarnings(resources, { planner, state }, local)),
     ],

@@ -14,7 +14,7 @@ import { balanceLines, balanceReport } from '../balance/balance-report.ts'
 import { parseOperands, UsageError } from '../command-line.ts'
 import { withRouterReason } from '../sites/router-reasons.ts'
 import { withLaptopStep } from '../warnings/laptop-steps.ts'
-import { statusWarnings } from '../warnings/status-warnings.ts'
+import { withPortProblems } from '../warnings/port-problems.ts'
 import { type DataWarning, dataWarnings } from './data-warnings.ts'
 import { table } from './tables.ts'
 
@@ -45,14 +45,14 @@ export async function status(
   const project = name === undefined ? undefined : projectNamed(projects, name)
   for (const text of unsupportedHostTexts(opened.hosts.all)) log(`Warning: ${text}`)
   const forLaptop = withLaptopStep({ agent: cluster.Agent, project: name })
-  const found = reportOf(cluster, projects, project)
+  const found = await withPortProblems(opened, reportOf(cluster, projects, project), project)
   const problems = await Promise.all(found.Problems.map((problem) => withRouterReason(opened, problem)))
   const report = { ...found, Problems: problems.map(forLaptop) }
   const DataWarnings = await dataWarnings(resources, projects, name).catch((error): DataWarning[] => {
     log(`Warning: cannot look for data that was left behind or has no backup: ${oneLine(messageOf(error))}`)
     return []
   })
-  const Warnings = (await statusWarnings(opened, cluster.Warnings ?? [], { projects, project })).map(forLaptop)
+  const Warnings = project === undefined ? (cluster.Warnings ?? []).map(forLaptop) : []
   const warnings = { ...(Warnings.length > 0 && { Warnings }), ...(DataWarnings.length > 0 && { DataWarnings }) }
   const Balance = await balanceReport(resources, name)
   const Recovery = report.Overview && recoveryPromise(report.Overview)

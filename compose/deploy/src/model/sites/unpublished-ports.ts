@@ -38,7 +38,8 @@ export function portKeysOf(facts: NetworkFacts, name: string, sitePort: number |
   return keys
 }
 
-const listText = (entries: readonly string[]): string => `[${entries.map((entry) => JSON.stringify(entry)).join(', ')}]`
+export const listText = (entries: readonly string[]): string =>
+  `[${entries.map((entry) => JSON.stringify(entry)).join(', ')}]`
 
 /** Whether Traefik has no route to the service's containers through the private network. */
 export function needsPublishedPort(facts: NetworkFacts, name: string): boolean {
@@ -52,7 +53,7 @@ export function needsPublishedPort(facts: NetworkFacts, name: string): boolean {
 }
 
 /** Compose has split each range into single ports, which this function joins again. */
-function shortSyntaxOf(ports: readonly PortEntry[]): string[] {
+export function shortSyntaxOf(ports: readonly PortEntry[]): string[] {
   const ranges: { first: PortEntry; last: PortEntry }[] = []
   for (const port of ports) {
     const range = ranges.at(-1)

@@ -68,7 +68,7 @@ export function composeIdOf({ container: { Labels }, target }: NamedUse): string
   return entry?.slice(target.length + 1)
 }
 
-function noteOf(labels: Labels, target: string): ImageNote | undefined {
+export function noteOf(labels: Labels, target: string): ImageNote | undefined {
   try {
     return notesSchema.parse(parseJsonText(labels[imagesLabel] ?? '[]')).find((note) => note.target === target)
   } catch {

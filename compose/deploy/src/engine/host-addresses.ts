@@ -1,8 +1,8 @@
 /** The addresses at which the hosts are reachable. Only the user's machine knows the address of a host behind a provider's NAT. */
 import { lookup } from 'node:dns/promises'
 import { isIP } from 'node:net'
-import type { Cluster } from '../../engine/cluster.ts'
-import { readMembers } from '../access/members.ts'
+import { parseEndpoint, tunnelAddressOf } from 'registry/network-peers'
+import type { Cluster } from './cluster.ts'
 
 export class HostAddresses {
   readonly #byHost: ReadonlyMap<string, string[]>
@@ -13,17 +13,21 @@ export class HostAddresses {
 
   /** Leaves out the addresses that it cannot find. */
   static async read({ hosts, registry }: Pick<Cluster, 'hosts' | 'registry'>): Promise<HostAddresses> {
-    const members = await readMembers(registry).catch(() => [])
+    const [members, peers] = await Promise.all([
+      registry.agent.members().catch(() => undefined),
+      registry.network.peers({ stale: true }).catch(() => undefined),
+    ])
     const entries = hosts.all.map(async ({ name, address }): Promise<[string, string[]]> => {
-      const member = members.find((each) => each.name === name)
-      return [name, [...(await resolve(address)), member?.tunnel?.publicAddress ?? member?.address ?? '']]
+      const advertised = members?.value.find(({ Name }) => Name === name)?.Addr ?? ''
+      const peer = peers?.value.Hosts.find((each) => each.Name === name && tunnelAddressOf(each) === advertised)
+      const endpoint = peer && parseEndpoint(peer.Endpoint)?.address
+      return [name, [...(await resolve(address)), endpoint ?? advertised]]
     })
     return new HostAddresses(new Map(await Promise.all(entries)))
   }
 
-  /** The addresses at which a published port of this host answers. */
-  ofPort(host: string, { isOnEveryHost }: { isOnEveryHost: boolean }): string[] {
-    return isOnEveryHost ? [...this.#byHost.values()].flat() : (this.#byHost.get(host) ?? [])
+  of(hosts: readonly string[]): string[] {
+    return hosts.flatMap((host) => this.#byHost.get(host) ?? [])
   }
 }
 
