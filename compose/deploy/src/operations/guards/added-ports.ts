@@ -22,7 +22,7 @@ import type { ImageDetails } from '../../resources/images/versions.ts'
 import type { Resources } from '../../resources/resources.ts'
 import { containersOf, type ProjectState } from '../projects/project-state.ts'
 
-export interface PlannedService {
+interface PlannedService {
   /** Has the service and its networks. */
   project: ComposeProject
   name: string
