@@ -3,11 +3,11 @@
  * ignores or complains about is no fault. `registrator/test/entry-labels.test.ts` compares these rules with a real Traefik. Pure.
  */
 import { settingOf, type TraefikElement, traefikElements } from 'registry/traefik-labels'
+import { ruleFault } from 'registry/traefik-rule-faults'
 import { typedText } from 'registry/typed-values'
 import type { Labels } from 'rollcall-core/model/docker-shapes'
 import { isGoBoolean, optionFaults, unreadLabelFaults } from './option-faults.ts'
 import { routerFaults } from './router-faults.ts'
-import { ruleFault } from './rule-faults.ts'
 import type { TraefikSetup } from './traefik-setup.ts'
 
 export interface LabelFault {

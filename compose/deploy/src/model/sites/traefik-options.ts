@@ -4,7 +4,7 @@
 export const knownMinorVersion = 7
 
 /** `map` accepts any further parts in the key. */
-export type OptionType = 'boolean' | 'integer' | 'map' | 'other'
+type OptionType = 'boolean' | 'integer' | 'map' | 'other'
 
 /** The keys lack the name of the router, service or middleware. `?` marks a Boolean, `#` an integer, and `.*` a map. */
 const optionsByParent: Record<string, string> = {

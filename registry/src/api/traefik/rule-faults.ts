@@ -1,7 +1,7 @@
 /** Finds what Traefik 3 rejects in the rule of an HTTP router, and the matchers that can match no request. Corrects the rule. Pure. */
 import { domainToASCII } from 'node:url'
-import { nearestWord } from 'registry/nearest-word'
-import { type Matcher, parseRule, type Rule, RuleSyntaxError, ruleText } from 'registry/traefik-rule'
+import { nearestWord } from '../../lib/nearest-word.ts'
+import { type Matcher, parseRule, type Rule, RuleSyntaxError, ruleText } from './rule.ts'
 
 interface RuleFault {
   /** Completes "The label KEY …". */
