@@ -62,7 +62,7 @@ export const testRows: readonly TestRow[] = [
   ['compose/test/{unit-faults,unit-settings,units,unchanged-up}', 'ci', 'deploy', 20],
   ['compose/test/recorded-modes', 'ci', 'deploy', 15],
   ['compose/test/{backup-evacuation,history-passes,unit-history}', 'ci', 'deploy', 7],
-  ['compose/test/{backup-ls,keep-backups,lying-dates}', 'ci', 'deploy', 5],
+  ['compose/test/{backup-ls,keep-backups,lowered-protection,lying-dates}', 'ci', 'deploy', 5],
   ['compose/test/{backup-remove,receiver-room}', 'ci', 'deploy', 4],
   ['compose/test/{mirror-commands,mirror-libraries,mirror-settings,mirrors}', 'ci', 'deploy', 20],
   ['compose/test/{takeover-copies,handovers}', 'ci', 'deploy', 20],

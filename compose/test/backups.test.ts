@@ -52,7 +52,7 @@ describe('backups', () => {
     bench.helperCalls.length = 0
     await up()
     assert.deepEqual(bench.helperCalls, [])
-    await up({ db: database({}) })
+    await up({ db: database({ 'rollcall.backup': 'off' }) })
     assertMentions(bench.log, 'db gets no more backups')
     assert.deepEqual([[...bench.processes.keys()], await reportedBackups(bench.cluster())], [[], []])
   })

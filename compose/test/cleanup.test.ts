@@ -46,7 +46,7 @@ describe('cleanup', function () {
     await deploy(1, 1, { volumes: ['rows:/rows'], backup: '1h' })
     bench.writeFile('web', '/rows/file', 'row')
     await bench.expect('backup now shop')
-    await deploy(2, 6)
+    await deploy(2, 6, { backup: 'off' })
     bench.cutPower('host3')
     await deploy(7, 7)
     assert.equal(versions(), '1234567')
@@ -134,7 +134,7 @@ describe('cleanup', function () {
       await release(1, 1, data)
       bench.writeFile('web', '/rows/file', 'row')
       await bench.expect('backup now shop')
-      await release(2, 7)
+      await release(2, 7, { backup: 'off' })
       assert.equal(builtOn('host1'), '134567')
     })
 

@@ -70,7 +70,7 @@ describe('failover', () => {
     )
   })
 
-  it('applies to each eligible service with ROLLCALL_FAILOVER, and ends with that variable', async () => {
+  it('applies to each eligible service with ROLLCALL_FAILOVER, and ends with the value 0', async () => {
     const services = {
       ...{ worker: worker(1, {}), replicas: web(1, {}, 2), db: database({}) },
       ...{ pinned: worker(1, { 'rollcall.host': 'host3' }), excluded: worker(1, { 'rollcall.failover': 'false' }) },
@@ -79,7 +79,7 @@ describe('failover', () => {
     bench.defaultFailover = true
     await up(services)
     assert.deepEqual(await keys(), ['rollcall/deploy/failover/shop/worker'])
-    bench.defaultFailover = undefined
+    bench.defaultFailover = false
     await up(services)
     const placeholders = bench.engines.flatMap(({ containers }) =>
       containers.filter(({ name }) => name.includes('standby')),

@@ -86,7 +86,7 @@ describe('the host name of a container', function () {
       bench.settings = undefined
       await bench.apply(file)
       const name = hostnameOf()
-      for (const next of [settings, undefined]) {
+      for (const next of [settings, { failover: false }]) {
         const formerId = bench.find('db')!.container.Id
         bench.settings = next
         await bench.apply(file)

@@ -91,10 +91,10 @@ describe('x-rollcall.keep-backups', function () {
     assert.equal(daysOn(await receiver()), 50)
   })
 
-  it('returns to its default with one warning, which plan has too', async () => {
+  it('gets shorter with one warning, which plan has too', async () => {
     keep('1y')
     await bench.expect(up)
-    keep(undefined)
+    keep('30d')
     const announced = await planned()
     matchSnapshot(announced)
     assert.deepEqual(warnings(await bench.expect(up)), announced)
@@ -115,7 +115,7 @@ describe('x-rollcall.keep-backups', function () {
     assert.equal(bench.stateOf('db'), 'db:2 running')
     assert.equal(daysOn(host), 366)
     bench.beforeComposeExits = async () => {}
-    keep(undefined, {})
+    keep(undefined, { backup: 'off' })
     assert.deepEqual(warnings(await bench.expect(up)), [])
     assert.equal(daysOn(host), 366)
   })

@@ -192,7 +192,7 @@ describe('the data of a project', () => {
       })
 
       it('leaves out a lost service that has returned without backups', async () => {
-        await bench.apply({ db: { image: 'db:1', volumes: ['data:/data'] }, web })
+        await bench.apply({ db: { image: 'db:1', volumes: ['data:/data'], backup: 'off' }, web })
         await restoreAfterDown()
         assert.equal(bench.stateOf('db'), 'missing')
       })

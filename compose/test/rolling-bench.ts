@@ -52,8 +52,10 @@ export class RollingBench extends ProxyBench {
   isRolling = true
   /** The value of ROLLCALL_BACKUP. */
   defaultBackup: string | undefined
-  /** Whether ROLLCALL_FAILOVER is set. */
+  /** The value of ROLLCALL_FAILOVER. */
   defaultFailover: boolean | undefined
+  /** The value of ROLLCALL_REQUIRE_BACKUP. */
+  requiresBackup = true
   /** Whether each mount must keep its place. */
   checksData = true
   /** The services that the command line names. */
@@ -112,6 +114,7 @@ export class RollingBench extends ProxyBench {
       isRolling: this.isRolling,
       defaultBackup: modelWith(project, this.directory, {}).defaultBackup ?? this.defaultBackup,
       defaultFailover: this.defaultFailover,
+      requiresBackup: this.requiresBackup,
       removesOrphans: args.includes('--remove-orphans'),
     }
     const parsed = parseComposeArguments(args)

@@ -96,8 +96,8 @@ describe('x-rollcall', function () {
     bench.settings = { failover: true }
     assertMentions(await bench.apply(site()), 'recreates')
     assert.deepEqual([await units(), hasPermit('db')], [[dataUnit, 'front'], true])
-    bench.settings = undefined
-    assertMentions(await bench.apply(site()), 'failover of db, migrate, web and worker has ended', 'front has ended')
+    bench.settings = { failover: false }
+    assertMentions(await bench.apply(site()), 'recreates')
     assert.deepEqual([await units(), hasPermit('db'), bench.stored], [[], false, 'kept kept'])
   })
 
@@ -109,7 +109,7 @@ describe('x-rollcall', function () {
     await bench.pass(3)
     bench.settings = { failover: true }
     await bench.protect()
-    assert.deepEqual([await units(), bench.log.filter((line) => /ended/.test(line))], [[dataUnit, 'front'], []])
+    assert.deepEqual(await units(), [dataUnit, 'front'])
   })
 
   it('never moves data, and names the commands that do', async () => {

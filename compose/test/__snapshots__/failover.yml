@@ -3,10 +3,10 @@ failover refuses what it cannot keep, before any change:
     - services.worker.labels.rollcall.failover is "always"; expected "true", "false" or exclusive.
     - "services.worker.labels.rollcall.max-data-loss has no effect without the label rollcall.failover: exclusive."
     - worker cannot fail over, because worker has the label rollcall.host=host2. Allow a second host.
-    - worker cannot fail over, because it has replicas, which survive the loss of a host already. Remove the label rollcall.failover.
-    - worker cannot fail over, because it uses devices or the network of its host. Remove the label rollcall.failover.
+    - worker cannot fail over, because it has replicas, which survive the loss of a host already. Set the label rollcall.failover to "false".
+    - worker cannot fail over, because it uses devices or the network of its host. Set the label rollcall.failover to "false".
     - "worker cannot fail over, because cap_add: NET_ADMIN would bypass the fence of an exclusive service. Remove that setting."
-    - worker cannot fail over, because it mounts /var/run/docker.sock of its host. Remove the label rollcall.failover.
+    - worker cannot fail over, because it mounts /var/run/docker.sock of its host. Set the label rollcall.failover to "false".
     - services.db.labels.rollcall.max-data-loss is "little"; expected a duration from 1m to 366d, such as 15m.
     - "db cannot fail over, because it has data in the volume shop_rows, and would start from a backup. To accept that loss, set the labels rollcall.failover: exclusive, rollcall.backup: 5m and rollcall.max-data-loss: 15m."
     - db cannot fail over, because a backup every 1h can lose more than 15m. Set rollcall.max-data-loss to at least 2h, or back up more often.

@@ -13,7 +13,7 @@ the value of keep-backups is refused with advice if it is ambiguous or out of ra
     - x-rollcall.keep-backups is null; expected a duration from 1d to 10y, such as 90d, 12w, 6 months or 1y.
     - x-rollcall.keep-backups is ""; expected a duration from 1d to 10y, such as 90d, 12w, 6 months or 1y.
     - x-rollcall.keep-backups is ["30d"]; expected a duration from 1d to 10y, such as 90d, 12w, 6 months or 1y.
-x-rollcall.keep-backups returns to its default with one warning, which plan has too:
-  - - 'Warning: x-rollcall.keep-backups gets shorter, from 1y to its default of 30d, so the hosts will delete the older backups of project shop. To keep those backups, deploy with "keep-backups: 1y".'
+x-rollcall.keep-backups gets shorter with one warning, which plan has too:
+  - - 'Warning: x-rollcall.keep-backups gets shorter, from 1y to 30d, so the hosts will delete the older backups of project shop. To keep those backups, deploy with "keep-backups: 1y".'
 x-rollcall.keep-backups warns in a project without backups:
   - - 'Warning: x-rollcall.keep-backups has no effect, because project shop has no backups. Add "backup: 1h" to x-rollcall.'

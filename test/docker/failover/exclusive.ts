@@ -93,8 +93,8 @@ export function exclusiveTests(cluster: DeployCluster): void {
     await mail.untilActive('host2')
   })
 
-  it('ends with its label', async () => {
-    await mail.define({}).up()
+  it('ends with the label "false"', async () => {
+    await mail.define({ 'rollcall.failover': 'false' }).up()
     await mail.untilActive('host2')
     mail.assertNothingLeft()
     await mail.compose('down', 'KEY=secret')

@@ -168,6 +168,7 @@ describe('a server with a site that a laptop turns into a cluster', () => {
       `${pebble.variables} docker rollcall init --yes --https you@example.com ${options} root@host2`,
     )
     const labels = {
+      'rollcall.backup': '1h',
       'traefik.http.routers.notes.tls.certresolver': 'letsencrypt',
       'traefik.http.routers.notes.tls.domains[0].main': '*.example.com',
     }

@@ -7,6 +7,7 @@ import { composeIdentity, pathsLabel } from './labels.ts'
 import { union } from './lists.ts'
 import { dataOf, noDirectory } from './placement/project-data.ts'
 import type { ProjectRecord, ServiceRecord } from './project-record.ts'
+import { protectionLabelsIn } from './protection-labels.ts'
 import { jsonLabel } from './stored-json.ts'
 
 export interface HostContainer {
@@ -56,6 +57,9 @@ export function observedRecord(
     for (const name of [wholeProject, identity.service]) delete record.discardedBackups?.[name]
     delete service.isLostWithBackups
     service.directory ??= identity.directory
+    const protectionLabels = protectionLabelsIn(container.Labels)
+    if (protectionLabels) service.protectionLabels = protectionLabels
+    else delete service.protectionLabels
     if (container.State === 'running') delete service.isStopped
     const ports = (container.Ports ?? []).flatMap(({ PublicPort, Type }) => (PublicPort ? `${PublicPort}/${Type}` : []))
     if (ports.length > 0) service.ports = union(ports).sort()

@@ -3,7 +3,7 @@
 import type { Millis } from 'registry/model'
 import type { BackupAssignment, RestoreRecord, UpdateMark } from './backups/backup-records.ts'
 import { type DataModes, dataModesAt, type HostDataModes } from './data-modes.ts'
-import type { ContainerSummary, Volume } from './docker-shapes.ts'
+import type { ContainerSummary, Labels, Volume } from './docker-shapes.ts'
 import type { FailoverAssignment } from './failover/failover-records.ts'
 import type { FailoverSettings } from './failover/project-settings.ts'
 import type { JobAssignment } from './jobs/job-plan.ts'
@@ -38,6 +38,8 @@ export interface ServiceRecord {
   defaultFailover?: boolean | undefined
   /** Set if `x-rollcall` gave the service failover when it was last deployed. */
   failoverSettings?: ServiceFailover | undefined
+  /** The labels for backups and failover of the service's newest container. They outlast that container. */
+  protectionLabels?: Labels | undefined
   /** The data of the service's definition and containers at the last `up`, by `DataItem.key`. */
   dataKeys?: string[] | undefined
   /** The data that the service has left behind. It may have been removed since. */

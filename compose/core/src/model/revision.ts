@@ -125,7 +125,18 @@ export function contentsOf({ mounts }: ServiceRevision): Contents {
 export const identityOfSpecification = ({ request }: ContainerSpecification): ComposeIdentity =>
   composeIdentity(request.Labels) as ComposeIdentity
 
-export const configHashOf = (labels: Labels): string => labels['com.docker.compose.config-hash'] ?? ''
+const configHashLabel = 'com.docker.compose.config-hash'
+const editMark = '+edited'
+
+/** Of the definition from which the container was made, even if the container was edited. */
+export const configHashOf = (labels: Labels): string => (labels[configHashLabel] ?? '').replace(editMark, '')
+
+export const isEdited = (labels: Labels): boolean => labels[configHashLabel]?.endsWith(editMark) === true
+
+/** Makes the next `up` recreate a container that differs from its definition. The container still matches its revision. */
+export function markAsEdited(labels: Labels): void {
+  labels[configHashLabel] = configHashOf(labels) + editMark
+}
 
 /** Such as "revision 3 (ann@laptop, 2030-01-02T03:04:05Z)". */
 export const describeRevision = ({ number, by, at }: Revision): string =>

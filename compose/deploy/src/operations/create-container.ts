@@ -7,8 +7,9 @@ import { serviceRecordIn } from 'rollcall-core/model/observed-record'
 import { bindFollowingPorts } from 'rollcall-core/model/placement/following-ports'
 import type { ContainerSpecification } from 'rollcall-core/model/revision'
 import { identityOfSpecification } from 'rollcall-core/model/revision'
+import { keepProtection } from '../model/protection/kept-protection.ts'
 import type { Predecessor } from '../resources/networks/inheritance.ts'
-import type { NewContainer } from '../resources/networks/networks.ts'
+import { type NewContainer, replicaLabel } from '../resources/networks/networks.ts'
 import type { Resources } from '../resources/resources.ts'
 import { type ProvideImage, requestOn } from './container-request.ts'
 import type { ProjectWithFailover } from './failover/project-failover.ts'
@@ -59,6 +60,7 @@ export async function createFromSpecification(
   await provideShares(resources, deployment, host, specification)
   const request = await requestOn(deployment, specification, host, provideImage)
   edit?.(request)
+  keepProtection(serviceRecordIn(state.record, service), request.Labels, { isReplica: replicaLabel in request.Labels })
   await withholdExposure(resources, deployment, host, request)
   if (!overlapsPredecessor) serviceRecordIn(state.record, service).replicas[number] = host.name
   await deployment.save()

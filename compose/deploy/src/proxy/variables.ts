@@ -19,6 +19,7 @@ const names = [
   'ROLLCALL_BACKUPS',
   'ROLLCALL_FAILOVER',
   'ROLLCALL_REMOVE_FILES',
+  'ROLLCALL_REQUIRE_BACKUP',
   'ROLLCALL_ROLLING',
 ] as const
 
@@ -117,8 +118,9 @@ export function modelWith(
     project,
     directory,
     defaultBackup,
-    defaultFailover: isOn('ROLLCALL_FAILOVER') || undefined,
+    defaultFailover: variables.ROLLCALL_FAILOVER === undefined ? undefined : isOn('ROLLCALL_FAILOVER'),
     isRolling: variables.ROLLCALL_ROLLING === undefined ? isRolling : isOn('ROLLCALL_ROLLING'),
     removesFiles: isOn('ROLLCALL_REMOVE_FILES'),
+    requiresBackup: variables.ROLLCALL_REQUIRE_BACKUP === undefined || isOn('ROLLCALL_REQUIRE_BACKUP'),
   }
 }

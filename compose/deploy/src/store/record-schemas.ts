@@ -36,6 +36,7 @@ const service = z.object({
       defaultBackup: z.optional(text),
     }),
   ),
+  protectionLabels: z.optional(textMap),
   dataKeys: z.optional(texts),
   formerData: z.optional(
     z.array(z.object({ host: text, source: z.union([dockerName, normalPath]), target: z.optional(text) })),

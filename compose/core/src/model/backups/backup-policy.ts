@@ -34,11 +34,11 @@ export function durationIn(text: string, [min, max]: readonly [Millis, Millis]):
 export const intervalIn = (text: string): Millis | undefined =>
   typedTruth(text).value === false ? 0 : durationIn(text, ranges.interval)
 
-/** @returns the value of ROLLCALL_BACKUP, or undefined if it turns no backups on @throws Refusal */
-export function checkedDefault(text = 'off'): string | undefined {
-  const interval = intervalIn(text)
-  if (interval === undefined) throw new Refusal(`ROLLCALL_BACKUP is ${JSON.stringify(text)}; ${intervalAdvice}`)
-  return interval > 0 ? text : undefined
+/** @returns the value of ROLLCALL_BACKUP @throws Refusal */
+export function checkedDefault(text: string | undefined): string | undefined {
+  if (text !== undefined && intervalIn(text) === undefined)
+    throw new Refusal(`ROLLCALL_BACKUP is ${JSON.stringify(text)}; ${intervalAdvice}`)
+  return text
 }
 
 /** Undefined if the service gets no backups. @param defaultInterval the value of ROLLCALL_BACKUP */

@@ -117,6 +117,10 @@ export function settingsOf(project: ComposeProject): ProjectSettings {
   }
 }
 
+/** Tells an explicit value from a default. */
+export const givesSetting = (project: ComposeProject, key: string): boolean =>
+  Object.hasOwn(Object(project[settingsKey]), key)
+
 /** The other half of the loss, which is at least 30 seconds, covers the round itself and the owner's last promise. */
 export const mirrorIntervalMax = (lossMax: Millis): Millis => Math.floor(lossMax / 2)
 

@@ -1,4 +1,6 @@
 export interface ComposeArguments {
+  /** As they were typed. */
+  words: readonly string[]
   /** The options before the command that select the project, ready for `docker compose config`. */
   projectOptions: string[]
   /** '' if there is none. */
@@ -38,7 +40,14 @@ const optionsWithValue = new Set(
 )
 
 export function parseComposeArguments(args: readonly string[]): ComposeArguments {
-  const parsed: ComposeArguments = { projectOptions: [], command: '', commandEnd: 0, options: new Map(), operands: [] }
+  const parsed: ComposeArguments = {
+    words: args,
+    projectOptions: [],
+    command: '',
+    commandEnd: 0,
+    options: new Map(),
+    operands: [],
+  }
   const rest = [...args]
   const add = (name: string, attached: string | undefined): void => {
     const value = attached ?? (optionsWithValue.has(name) ? (rest.shift() ?? '') : 'true')

@@ -7,6 +7,7 @@ import { describeRevision } from 'rollcall-core/model/revision'
 import type { Cluster } from '../../engine/cluster.ts'
 import { dataSettingsOf } from '../../model/data-settings.ts'
 import { unsupportedKeys } from '../../model/placement/unsupported.ts'
+import { withContinuedBackups } from '../../model/protection/continued-backups.ts'
 import { ignoredSettingWarnings } from '../../model/settings/ignored-settings.ts'
 import type { UpdatePolicy } from '../../model/update-policy.ts'
 import { updatePolicies } from '../../model/update-policy.ts'
@@ -74,7 +75,7 @@ export async function plan(cluster: Cluster, args: string[], resources = resourc
   }
   const { revision, ...changes } = await previewChanges(resources, { ...local, state, placed, configHashes })
   const warnings = [...placement.warnings, ...changes.warnings]
-  const backups = await plannedBackups(resources, local)
+  const backups = await plannedBackups(resources, withContinuedBackups(local, state.record))
   const data = plannedData(placement.modes)
   const changesModes = data.some(({ mode, currentMode }) => mode !== currentMode)
   if (format === 'json') {
@@ -168,7 +169,7 @@ export async function previewProject(resources: Resources, local: LocalProject):
     standbys,
     modes,
     warnings: [
-      ...ignoredSettingWarnings(local),
+      ...ignoredSettingWarnings(withContinuedBackups(local, state.record)),
       ...warnings,
       ...versions,
       ...failoverWarnings(state, local, standbys),

@@ -5,6 +5,7 @@ import { hasSchedule } from 'rollcall-core/model/jobs/job-labels'
 import { composeIdentity } from 'rollcall-core/model/labels'
 import { newPortWarnings } from 'rollcall-core/model/placement/following-ports'
 import type { ServicePlacement } from 'rollcall-core/model/placement/placement-shapes'
+import { withContinuedBackups } from '../../model/protection/continued-backups.ts'
 import { ignoredSettingWarnings } from '../../model/settings/ignored-settings.ts'
 import { backupObstacles } from '../../operations/backups/backup-obstacles.ts'
 import type { UnitChoice } from '../../operations/failover/standby-choices.ts'
@@ -62,7 +63,9 @@ async function checkedPlacement(
   command: string,
 ): Promise<{ placed: Record<string, ServicePlacement>; standbys: UnitChoice[] }> {
   const { state, recovery } = deployment
-  if (command === 'up') for (const warning of ignoredSettingWarnings(local)) deployment.warnEachTime(warning)
+  if (command === 'up')
+    for (const warning of ignoredSettingWarnings(withContinuedBackups(local, state.record)))
+      deployment.warnEachTime(warning)
   const obstacles: string[] = []
   const placed = await deployment.place(local, local.services).catch((error) => {
     if (!(error instanceof Refusal)) throw error

@@ -1,6 +1,7 @@
 /** Gathers the inputs of `pendingWork`, and remembers the result of an `up` for the next `up`. */
 import { resolve } from 'node:path'
 import { rollcallVersion } from 'registry/versions'
+import { backupPolicyOf } from 'rollcall-core/model/backups/backup-policy'
 import { failoverLabel } from 'rollcall-core/model/failover/failover-policy'
 import { settingsOf } from 'rollcall-core/model/failover/project-settings'
 import { composeIdentity } from 'rollcall-core/model/labels'
@@ -85,7 +86,7 @@ function requestOf(local: LocalProject, parsed: ComposeArguments, pluginVersion:
     // The hosts record which files are committed.
     files:
       stamp && hashOf([stamp, services, mounts, checkoutIdOf(directory), sources.length > 0 && commit, removesFiles]),
-    asksForBackups: Boolean(local.defaultBackup) || hasLabel('rollcall.backup'),
+    asksForBackups: backupPolicyOf({}, local.defaultBackup) !== undefined || hasLabel('rollcall.backup'),
     asksForFailover: Boolean(local.defaultFailover || settingsOf(project).failover) || hasLabel(failoverLabel),
     options: [...parsed.options.keys(), ...(process.env.COMPOSE_PROGRESS ? ['progress'] : [])],
   }
@@ -104,6 +105,7 @@ function definitionOf(local: LocalProject, pluginVersion: string): string {
       commit: undefined,
       removesOrphans: undefined,
       listedFiles: undefined,
+      requiresBackup: undefined,
     },
     Object.entries(env)
       .filter(([name]) => name.startsWith('COMPOSE_'))

@@ -1,4 +1,5 @@
 /** The settings that a service takes from its project, and that the record keeps for the commands without a Compose file. Pure. */
+import { backupPolicyOf } from 'rollcall-core/model/backups/backup-policy'
 import type { Labels } from 'rollcall-core/model/docker-shapes'
 import { failoverLabel } from 'rollcall-core/model/failover/failover-policy'
 import { failoverBackups, settingsOf } from 'rollcall-core/model/failover/project-settings'
@@ -14,7 +15,10 @@ interface Model extends Pick<ServiceRecord, 'defaultBackup' | 'defaultFailover'>
 }
 
 export function serviceDefaultsOf(model: Model, service: string): ServiceDefaults {
-  const { project, defaultBackup, defaultFailover } = model
+  const { project } = model
+  // The record has only the settings that are on.
+  const defaultBackup = backupPolicyOf({}, model.defaultBackup) && model.defaultBackup
+  const defaultFailover = model.defaultFailover || undefined
   const failoverSettings = serviceSettingsOf(model, service)
   const defaults = { defaultBackup, defaultFailover, failoverSettings }
   if (!leavesBackupsToFailover(project) || failoverLabel in (project.services[service]?.labels ?? {})) return defaults

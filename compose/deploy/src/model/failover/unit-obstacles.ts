@@ -53,7 +53,7 @@ export function inherentObstacles(question: StandbyQuestion, groups: readonly Gr
   if (unit.setting === failoverLabel)
     return causesOf(service)
       .slice(0, 1)
-      .map(([reason, advice = `Remove the label ${failoverLabel}`]) => ({
+      .map(([reason, advice = `Set the label ${failoverLabel} to "false"`]) => ({
         subject: service,
         reason: `${reason}. ${advice}`,
       }))

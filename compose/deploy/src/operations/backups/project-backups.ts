@@ -26,6 +26,7 @@ import {
   leavesBackupsToFailover,
   serviceDefaultsOf,
 } from '../../model/failover/service-defaults.ts'
+import { withContinuedBackups } from '../../model/protection/continued-backups.ts'
 import { changeSettings, readSettings, settingsVersion } from '../../resources/backups/backup-settings.ts'
 import { imagesLabel, namedUsesOf, withVersion } from '../../resources/images/image-uses.ts'
 import { keptNameOf } from '../../resources/images/kept-images.ts'
@@ -71,7 +72,7 @@ export class ProjectBackups {
     const record = state.record.services[service]
     if (record === undefined) return
     const wasRecorded = hasRecordedMirrorDefault(state.record)
-    Object.assign(record, serviceDefaultsOf(model, service))
+    Object.assign(record, serviceDefaultsOf(withContinuedBackups(model, state.record), service))
     this.#beginsMirrorDefault ||=
       leavesBackupsToFailover(model.project) && !wasRecorded && hasRecordedMirrorDefault(state.record)
   }

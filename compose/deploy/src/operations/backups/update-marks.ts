@@ -16,7 +16,7 @@ import type { ProjectModel } from '../projects/project-planner.ts'
 import { containersOf } from '../projects/project-state.ts'
 import { fingerprintOf } from '../revisions/capture.ts'
 import { serviceOf } from './backed-up-data.ts'
-import { hasRecoveryProcess } from './host-processes.ts'
+import { backUpBeforeUpdate } from './update-backup.ts'
 
 export class UpdateMarks {
   /** The hosts that this deployment has asked for a backup. */
@@ -30,14 +30,22 @@ export class UpdateMarks {
     this.#deployment = deployment
   }
 
-  /** Call when Compose has built and pulled the images. Does nothing unless an image changes. Never fails. */
-  async beforeUp(model: ProjectModel): Promise<void> {
-    if (this.#deployment.state.record.backups && (await this.#changesImage(model))) await this.beforeChange(undefined)
+  /**
+   * Call when Compose has built and pulled the images. Does nothing unless an image changes.
+   * @param words those after `docker rollcall compose`
+   * @throws Refusal if the backup fails
+   */
+  async beforeUp(model: ProjectModel, words: readonly string[]): Promise<void> {
+    if (!this.#deployment.state.record.backups) return
+    const changed = await this.#changedServices(model)
+    if (changed.length === 0) return
+    this.#marking ??= this.#prepare(model, changed, words)
+    await this.#marking
   }
 
-  /** Only the first call has an effect. Never fails. @param model undefined to make a backup in any case */
+  /** Only the first call has an effect. @param model undefined to make a backup in any case @throws Refusal if the backup fails */
   beforeChange(model: ProjectModel | undefined): Promise<void> {
-    this.#marking ??= this.#mark(model).catch((error) => this.#warn(messageOf(error)))
+    this.#marking ??= this.#prepare(model, undefined, ['up', '-d'])
     return this.#marking
   }
 
@@ -50,33 +58,37 @@ export class UpdateMarks {
     for (const mark of state.record.updateMarks ?? []) mark.isUnfinished &&= isUnfinished
   }
 
-  async #mark(model: ProjectModel | undefined): Promise<void> {
-    const { state, recovery } = this.#deployment
+  /** @param known the result of `#changedServices`, if the caller has it */
+  async #prepare(
+    model: ProjectModel | undefined,
+    known: readonly string[] | undefined,
+    words: readonly string[],
+  ): Promise<void> {
+    const { state } = this.#deployment
     if (state.record.backups === undefined) return
-    const makesBackup = model === undefined || (await this.#changesImage(model))
+    const changed = known ?? (model && (await this.#changedServices(model)))
+    if (changed === undefined || changed.length > 0) {
+      // The return of a lost container is no update.
+      const isUpdate = changed?.some((name) => !state.record.services[name] || containersOf(state, name).length > 0)
+      const isRequired = (isUpdate ?? true) && model?.requiresBackup !== false
+      this.copyingHosts.push(...(await backUpBeforeUpdate(this.#resources, this.#deployment, { isRequired, words })))
+    }
+    await this.#mark().catch((error) =>
+      this.#deployment.warn(`cannot record the backups from before the update: ${messageOf(error)}`),
+    )
+  }
+
+  async #mark(): Promise<void> {
+    const { state, recovery } = this.#deployment
     const capable = await recovery.capable()
     const positions: UpdateMark['positions'] = {}
-    if (makesBackup) this.#resources.log(`Backing up project ${state.name} before the update`)
-    const markHost = async (name: string): Promise<number | undefined> => {
-      const host = capable.find((each) => each.name === name)
-      try {
-        if (host === undefined) throw new Error(`${name} is unreachable, or lacks the private network`)
-        if (!hasRecoveryProcess(state, host)) throw new Error(`the recovery process of ${name} is not running`)
-        if (makesBackup) this.copyingHosts.push(host)
-        for (const failure of makesBackup ? await recovery.call(host, 'backUpBeforeUpdate', state.name) : [])
-          this.#warn(failure)
-      } catch (error) {
-        if (makesBackup) this.#warn(messageOf(error))
-      }
-      return host && recovery.call(host, 'backupCounter', state.name).catch(() => undefined)
-    }
+    const assignmentsByHost = Map.groupBy(Object.entries(state.record.backups ?? {}), ([, { host }]) => host)
     await Promise.all(
-      [...Map.groupBy(Object.entries(state.record.backups), ([, { host }]) => host)].map(
-        async ([name, assignments]) => {
-          const counter = await markHost(name)
-          for (const [repository, { epoch }] of assignments) positions[repository] = { epoch, counter }
-        },
-      ),
+      [...assignmentsByHost].map(async ([name, assignments]) => {
+        const host = capable.find((each) => each.name === name)
+        const counter = host && (await recovery.call(host, 'backupCounter', state.name).catch(() => undefined))
+        for (const [repository, { epoch }] of assignments) positions[repository] = { epoch, counter }
+      }),
     )
     const revision = (await this.#latestRevision())?.number
     const { updateMarks = [] } = state.record
@@ -88,8 +100,8 @@ export class UpdateMarks {
     await this.#deployment.save()
   }
 
-  /** A new service counts, because it may be a migration. In doubt, the answer is yes. */
-  async #changesImage({ project, services = Object.keys(project.services) }: ProjectModel): Promise<boolean> {
+  /** The services whose images change, or may change. A new service counts, because it may be a migration. */
+  async #changedServices({ project, services = Object.keys(project.services) }: ProjectModel): Promise<string[]> {
     const { images } = this.#resources
     const { state } = this.#deployment
     const labels = containersOf(state).map(({ container }) => container.Labels)
@@ -107,14 +119,11 @@ export class UpdateMarks {
           !facts.uses.some((use) => use.container.Id === container.Id && isSameVersion(use.version, version)),
       )
     }
-    return (await Promise.all(services.map((service) => changes(service).catch(() => true)))).includes(true)
+    const results = await Promise.all(services.map((service) => changes(service).catch(() => true)))
+    return services.filter((_service, at) => results[at])
   }
 
   async #latestRevision(): Promise<Revision | undefined> {
     return (await readRevisions(this.#resources.registry, this.#deployment.state.name)).revisions.at(-1)
-  }
-
-  #warn(reason: string): void {
-    this.#deployment.warn(`cannot back up before the update: ${reason.replace(/\.$/, '')}. The update continues.`)
   }
 }

@@ -15,7 +15,7 @@ import { failoverLabel, isFenced, unitLabel } from 'rollcall-core/model/failover
 import type { FailoverAssignment } from 'rollcall-core/model/failover/failover-records'
 import { unitsWith, unitTitle } from 'rollcall-core/model/failover/failover-records'
 import { composeIdentity, mountsInLabels } from 'rollcall-core/model/labels'
-import { listOf, union } from 'rollcall-core/model/lists'
+import { union } from 'rollcall-core/model/lists'
 import { dataPathsOf, namedVolumesOf } from 'rollcall-core/model/observed-record'
 import { SerialQueues } from 'rollcall-core/model/serial-queues'
 import { inRegistry } from 'rollcall-core/store/in-registry'
@@ -175,10 +175,6 @@ export class ProjectFailover {
     if (Object.keys(record.failovers ?? {}).length === 0) delete record.failovers
   }
 
-  #unitOf(name: string): RunningUnit | undefined {
-    return this.#units.find(({ members }) => members.includes(name))
-  }
-
   /** Replaces the hosts' plans only if they are outdated. */
   async #arrange(unit: RunningUnit): Promise<void> {
     const { service, members, originals, obstacles } = unit
@@ -197,7 +193,6 @@ export class ProjectFailover {
       this.#deployment.warn(
         `${unitTitle(members)} has no standby until ${unit.standby} is back. If the standby is still missing then, run "docker rollcall protect ${project}".`,
       )
-    this.#warnOfEnd(before?.members ?? [])
     this.#warnOfLeftData(unit, before)
     // The former standby resumes its role when it returns, unless another host receives the backups now.
     const receivers = members.map(
@@ -355,16 +350,6 @@ export class ProjectFailover {
     }
   }
 
-  #warnOfEnd(formerMembers: readonly string[]): void {
-    const ended = formerMembers.filter(
-      (name) => containersOf(this.#deployment.state, name).length > 0 && !this.#unitOf(name),
-    )
-    if (ended.length > 0)
-      this.#deployment.warn(
-        `the failover of ${listOf(ended)} has ended. If that is a mistake, check x-rollcall, the label ${failoverLabel} and ROLLCALL_FAILOVER, and run "up" again.`,
-      )
-  }
-
   /** The unit is gone, or no longer asks for failover. */
   async #withdraw(service: string): Promise<void> {
     const { record, unobservedHosts } = this.#deployment.state
@@ -380,7 +365,6 @@ export class ProjectFailover {
     if ([assignment.owner, ownership?.owner ?? ''].some((name) => unobservedHosts.includes(name))) return
     // The standby of a host that has left may still take over.
     if (isLost && ownership && (ownership.isArmed || ownership.isStarting) && !ownership.isSuspended) return
-    if (assignment.owner !== '') this.#warnOfEnd(members)
     await this.#suspendUnit(service)
     await this.#release(service, [])
     const isFinished = Object.keys(assignment.hosts).length === 0

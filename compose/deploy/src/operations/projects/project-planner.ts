@@ -49,10 +49,12 @@ export interface ProjectModel {
   isRolling?: boolean
   /** ROLLCALL_REMOVE_FILES is set. */
   removesFiles?: boolean | undefined
-  /** The interval from `x-rollcall` or ROLLCALL_BACKUP. `serviceDefaultsOf` adds the default that applies with a mirror. */
+  /** The interval or `off`, from `x-rollcall` or ROLLCALL_BACKUP. `serviceDefaultsOf` adds the default that applies with a mirror. */
   defaultBackup?: string | undefined
-  /** ROLLCALL_FAILOVER is set. */
+  /** The value of ROLLCALL_FAILOVER. */
   defaultFailover?: boolean | undefined
+  /** False if ROLLCALL_REQUIRE_BACKUP lets an update begin although its backup has failed. */
+  requiresBackup?: boolean | undefined
 }
 
 export class ProjectPlanner {

@@ -1,6 +1,6 @@
 /**
- * Writes `x-rollcall.keep-backups` into the project's record, from which the hosts get the value with their plans. Only a Compose file
- * changes the value, so a rollback, a restore and a move keep it.
+ * Writes `x-rollcall.keep-backups` into the project's record, from which the hosts get the value with their plans. Only an explicit
+ * value shortens the history, so a rollback, a restore and a move keep it.
  */
 import type { Millis } from 'registry/model'
 import { backupPolicyOf } from 'rollcall-core/model/backups/backup-policy'
@@ -8,6 +8,7 @@ import { keepForText } from 'rollcall-core/model/backups/keep-backups'
 import { defaultKeepFor } from 'rollcall-core/model/backups/retention'
 import { settingsKey, settingsOf } from 'rollcall-core/model/failover/project-settings'
 import { highestEpochOf, type ProjectRecord } from 'rollcall-core/model/project-record'
+import { withContinuedBackups } from '../../model/protection/continued-backups.ts'
 import type { LockedProject } from './locked-project.ts'
 import type { DeploymentProgress } from './mode-changes.ts'
 import type { ProjectModel } from './project-planner.ts'
@@ -28,7 +29,7 @@ export class RecordedRetention {
   /** A shorter value deletes backups, so it waits until the deployment has succeeded. */
   note(model: ProjectModel, phase: DeploymentProgress['phase']): void {
     const { record } = this.#project.state
-    const { faults, keepFor = defaultKeepFor } = settingsOf(model.project)
+    const { faults, keepFor = Math.max(this.#formerValue, defaultKeepFor) } = settingsOf(model.project)
     if (faults.length > 0) return
     const shortening = shorteningWarning(record, model)
     if (shortening && phase !== 'deployed') return
@@ -65,16 +66,19 @@ export function retentionWarnings(record: ProjectRecord, model: ProjectModel): s
 }
 
 /** The model lacks the services of inactive profiles. */
-const hasBackups = ({ backups = {} }: ProjectRecord, { project, defaultBackup }: ProjectModel): boolean =>
-  Object.values(project.services).some(({ labels }) => backupPolicyOf(labels, defaultBackup)) ||
-  Object.values(backups).some(({ service }) => !Object.hasOwn(project.services, service))
+function hasBackups(record: ProjectRecord, model: ProjectModel): boolean {
+  const { project, defaultBackup } = withContinuedBackups(model, record)
+  return (
+    Object.values(project.services).some(({ labels }) => backupPolicyOf(labels, defaultBackup)) ||
+    Object.values(record.backups ?? {}).some(({ service }) => !Object.hasOwn(project.services, service))
+  )
+}
 
 function shorteningWarning(record: ProjectRecord, model: ProjectModel): string | undefined {
   const former = record.keepBackups ?? defaultKeepFor
-  const { keepFor: given } = settingsOf(model.project)
-  const next = given ?? defaultKeepFor
+  const { keepFor: next = former } = settingsOf(model.project)
   if (next >= former || highestEpochOf(record) === 0 || !hasBackups(record, model)) return undefined
-  const change = `from ${keepForText(former)} to ${given ? '' : 'its default of '}${keepForText(next)}`
+  const change = `from ${keepForText(former)} to ${keepForText(next)}`
   return `${key} gets shorter, ${change}, so the hosts will delete the older backups of project ${model.project.name}. To keep those backups, deploy with "keep-backups: ${keepForText(former)}".`
 }
 

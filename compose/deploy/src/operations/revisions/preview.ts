@@ -5,10 +5,11 @@ import { posix } from 'node:path'
 import { toBytes } from 'rollcall-core/files/byte-paths'
 import { listFiles } from 'rollcall-core/files/local-files'
 import { messageOf } from 'rollcall-core/model/errors'
+import { union } from 'rollcall-core/model/lists'
 import type { Placement } from 'rollcall-core/model/placement/placement-shapes'
 import { projectMountsOf } from 'rollcall-core/model/placement/project-data'
 import type { KeptFile, KeptMount, Revision, ServiceDefinition, ServiceRevision } from 'rollcall-core/model/revision'
-import { configHashOf } from 'rollcall-core/model/revision'
+import { configHashOf, isEdited } from 'rollcall-core/model/revision'
 import type { ServiceChanges, ServicePreview } from '../../model/service-changes.ts'
 import {
   definitionOf,
@@ -152,6 +153,7 @@ async function changesOf(
   if (known) changes.settings = settingChanges(known, wanted)
   else if (describeChanges(changes).length === 0 && (await configHashes())[service] !== hash)
     changes.settings = ['not known in detail']
+  if (isEdited(summary.Labels)) changes.settings = union(changes.settings, ['labels'])
   const { files: _, ...result } = changes
   return result
 }

@@ -11,6 +11,7 @@ import { isAnonymousVolume, serviceRecordIn } from 'rollcall-core/model/observed
 import { requestedMounts } from 'rollcall-core/model/requested-project'
 import type { ContainerSpecification } from 'rollcall-core/model/revision'
 import { keepHostname } from '../../model/hostnames.ts'
+import { passProtectionOn } from '../../model/protection/kept-protection.ts'
 import { namesIn } from '../../model/service-changes.ts'
 import type { UpdatePolicy } from '../../model/update-policy.ts'
 import { mayRollBack } from '../../model/update-policy.ts'
@@ -59,6 +60,8 @@ export async function applyRollback(
   hostnames: ReadonlyMap<string, string> = new Map(),
 ): Promise<void> {
   const { state, files } = deployment
+  const returning = plan.services.flatMap(({ service, stored }) => (stored ? service : []))
+  passProtectionOn(state.record, returning)
   for (const rollback of plan.services) {
     const { service, stored, containers, policy, isRolling } = rollback
     const hostOf = (name: string): Host => deployment.reachableHost(name, service)

@@ -1,0 +1,47 @@
+/** Words the refusal of a project that lacks settings, with the lines for either intention. Pure. */
+import { settingsKey } from 'rollcall-core/model/failover/project-settings'
+import { listOf, union } from 'rollcall-core/model/lists'
+import type { AbsentSetting } from './absent-settings.ts'
+
+export function absenceRefusal(project: string, settings: readonly AbsentSetting[]): string {
+  const names = union(settings.map(nameOf))
+  const losses = [...Map.groupBy(settings, ({ loss }) => loss)].map(([loss, own]) => lossText(loss, own))
+  return [
+    `project ${project} no longer sets ${listOf(names)}, which would ${listOf(losses)}. Check that no override file or variable is missing.`,
+    'To keep the protection, set:',
+    ...linesOf(settings, 'former'),
+    'To give it up, set:',
+    ...linesOf(settings, 'lower'),
+    ...(['failover', 'backup'].every((key) => names.includes(`${settingsKey}.${key}`))
+      ? ['With only "failover: false", the backups continue.']
+      : []),
+  ].join('\n')
+}
+
+function nameOf({ place, lower }: AbsentSetting): string {
+  const [name] = Object.keys(lower)
+  return { key: `${settingsKey}.${name}`, label: `the label ${name}`, variable: `${name}` }[place]
+}
+
+function lossText(loss: AbsentSetting['loss'], settings: readonly AbsentSetting[]): string {
+  if (loss === 'history') return `delete the backups that are older than ${settings[0]?.lower['keep-backups']}`
+  return `end the ${loss} of ${listOf(settings.map(({ service }) => service).sort())}`
+}
+
+function linesOf(settings: readonly AbsentSetting[], intention: 'former' | 'lower'): string[] {
+  const { key = [], label = [], variable = [] } = Object.groupBy(settings, ({ place }) => place)
+  const entriesOf = (some: readonly AbsentSetting[]): [string, string][] => [
+    ...new Map(some.flatMap((each) => Object.entries(each[intention]))),
+  ]
+  const keys = entriesOf(key).map(([name, value]) => `    ${name}: ${value}`)
+  const labels = [...Map.groupBy(label, ({ service }) => service)].flatMap(([service, own]) => [
+    `    ${service}:`,
+    '      labels:',
+    ...entriesOf(own).map(([name, value]) => `        ${name}: ${value}`),
+  ])
+  return [
+    ...(keys.length > 0 ? [`  ${settingsKey}:`, ...keys] : []),
+    ...(labels.length > 0 ? ['  services:', ...labels] : []),
+    ...entriesOf(variable).map(([name, value]) => `  ${name}=${value}  # in .env`),
+  ]
+}

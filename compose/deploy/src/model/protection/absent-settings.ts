@@ -1,0 +1,165 @@
+/** Finds the settings whose absence would end backups, end failover or shorten the history of a project. Pure. */
+
+import { backupLabel, intervalText } from 'rollcall-core/model/backups/backup-policy'
+import { wholeProject } from 'rollcall-core/model/backups/backup-records'
+import { keepForText } from 'rollcall-core/model/backups/keep-backups'
+import { defaultKeepFor } from 'rollcall-core/model/backups/retention'
+import type { Labels } from 'rollcall-core/model/docker-shapes'
+import { failoverLabel, lossLabel } from 'rollcall-core/model/failover/failover-policy'
+import { unitsWith } from 'rollcall-core/model/failover/failover-records'
+import { defaultSettings, givesSetting, settingsOf } from 'rollcall-core/model/failover/project-settings'
+import type { ComposeProject } from 'rollcall-core/model/placement/compose-project'
+import { replicaCountOf } from 'rollcall-core/model/placement/groups'
+import { dataMountsOf } from 'rollcall-core/model/placement/project-data'
+import { highestEpochOf, type ProjectRecord } from 'rollcall-core/model/project-record'
+import { defaultBackupOf, serviceDefaultsOf } from '../failover/service-defaults.ts'
+import {
+  backupsOf,
+  failoverSourceOf,
+  hasBackupAssignment,
+  hasRecordedContainer,
+  type Protection,
+  recordedDataOf,
+  renamedService,
+} from './recorded-protection.ts'
+
+/** The values are in the syntax of their file. */
+export interface AbsentSetting {
+  loss: 'failover' | 'backups' | 'history'
+  /** '' for the history, which belongs to the whole project. */
+  service: string
+  place: 'key' | 'label' | 'variable'
+  /** The settings that keep the protection. */
+  former: Record<string, string>
+  /** The settings that give the protection up. */
+  lower: Record<string, string>
+}
+
+interface Model {
+  project: ComposeProject
+  directory: string
+  defaultBackup?: string | undefined
+  defaultFailover?: boolean | undefined
+  /** All services of the command, if the command is known. */
+  services?: readonly string[] | undefined
+}
+
+interface Change {
+  service: string
+  /** Differs from `service` after a rename. */
+  formerName: string
+  before: Protection
+  after: Protection
+}
+
+/** @param model the result of `withContinuedBackups` @param services those to judge */
+export function absentSettings(record: ProjectRecord, model: Model, services: readonly string[]): AbsentSetting[] {
+  const changes = services.flatMap((service) => changeOf(record, model, service) ?? [])
+  const failovers = changes.flatMap((change) => absentFailover(record, model, change) ?? [])
+  const backups = changes.flatMap((change) => absentBackups(record, model, change) ?? [])
+  const makesBackups =
+    backups.length > 0 ||
+    Object.keys(model.project.services).some((service) => backupsOf(protectionIn(record, model, service)))
+  const history = makesBackups ? absentHistory(record, model) : undefined
+  return [...failovers, ...backups, ...(history ? [history] : [])]
+}
+
+/** Undefined for a new service, and for a removed service that has left no data. */
+function changeOf(record: ProjectRecord, model: Model, service: string): Change | undefined {
+  const renamed = hasRecordedContainer(record, service)
+    ? undefined
+    : renamedService(record, writtenDataOf(model, service), Object.keys(model.project.services))
+  const formerName = renamed ?? service
+  const before = record.services[formerName]
+  const isDiscarded = [wholeProject, formerName].some((name) => record.discardedBackups?.[name] !== undefined)
+  const hasLeftData = recordedDataOf(record, formerName).length > 0 && !isDiscarded
+  if (before === undefined || !(hasRecordedContainer(record, formerName) || hasLeftData)) return undefined
+  return { service, formerName, before, after: protectionIn(record, model, service) }
+}
+
+/** Without a Compose file, only the labels can change. */
+function protectionIn(record: ProjectRecord, model: Model, service: string): Protection {
+  const { isFromContainers, services } = model.project
+  const defaults = isFromContainers ? record.services[service] : serviceDefaultsOf(model, service)
+  return { ...defaults, protectionLabels: services[service]?.labels }
+}
+
+function absentFailover(record: ProjectRecord, model: Model, change: Change): AbsentSetting | undefined {
+  const { service, formerName, before, after } = change
+  const { project } = model
+  const source = failoverSourceOf(before)
+  if (source === undefined || failoverLabel in (after.protectionLabels ?? {}) || after.failoverSettings)
+    return undefined
+  const setting = { loss: 'failover', service, place: source } as const
+  if (source === 'key')
+    return givesSetting(project, 'failover')
+      ? undefined
+      : { ...setting, former: failoverKeysOf(before), lower: { failover: 'false' } }
+  // Replicas survive the loss of a host without failover, and cannot have the label.
+  if (replicaCountOf(project.services[service]) > 1 || project.services[service]?.deploy?.mode === 'global')
+    return undefined
+  if (source === 'variable')
+    return (model.defaultFailover ?? after.defaultFailover) !== undefined || unitsWith(record, formerName).length === 0
+      ? undefined
+      : { ...setting, former: { ROLLCALL_FAILOVER: '1' }, lower: { ROLLCALL_FAILOVER: '0' } }
+  // The variable applies only to services without data.
+  if (after.defaultFailover && before.protectionLabels?.[lossLabel] === undefined) return undefined
+  const former = labelsIn(before.protectionLabels, [failoverLabel, lossLabel])
+  return { ...setting, former, lower: { [failoverLabel]: '"false"' } }
+}
+
+function failoverKeysOf({ failoverSettings }: Protection): Record<string, string> {
+  const { takeoverAfter, lossMax, mirrorInterval } = failoverSettings ?? defaultSettings
+  return {
+    failover: 'true',
+    ...(takeoverAfter !== defaultSettings.takeoverAfter && { 'takeover-after': intervalText(takeoverAfter) }),
+    ...(lossMax !== defaultSettings.lossMax && { 'max-data-loss': intervalText(lossMax) }),
+    ...(mirrorInterval && { 'mirror-interval': intervalText(mirrorInterval) }),
+  }
+}
+
+function absentBackups(
+  record: ProjectRecord,
+  model: Model,
+  { service, formerName, before, after }: Change,
+): AbsentSetting | undefined {
+  const policy = backupsOf(before)
+  if (policy === undefined || backupsOf(after) || backupLabel in (after.protectionLabels ?? {})) return undefined
+  const data = writtenDataOf(model, service)
+  const hasData = data.some((key) => recordedDataOf(record, formerName).includes(key))
+  if (!hasData && !hasBackupAssignment(record, formerName)) return undefined
+  const covered = Object.keys(model.project.services)
+    .filter((other) => model.services?.includes(other) || hasBackupAssignment(record, other))
+    .filter((other) => backupsOf(protectionIn(record, model, other)))
+    .flatMap((other) => writtenDataOf(model, other))
+  if (hasData && data.every((key) => covered.includes(key))) return undefined
+  const setting = { loss: 'backups', service } as const
+  if (policy.isExplicit) {
+    const former = labelsIn(before.protectionLabels, [backupLabel])
+    return { ...setting, place: 'label', former, lower: { [backupLabel]: '"off"' } }
+  }
+  if (model.defaultBackup !== undefined) return undefined
+  const former = { backup: defaultBackupOf(before) ?? intervalText(policy.interval) }
+  return { ...setting, place: 'key', former, lower: { backup: 'off' } }
+}
+
+function absentHistory(record: ProjectRecord, { project }: Model): AbsentSetting | undefined {
+  const { keepBackups = defaultKeepFor } = record
+  const isAbsent = !project.isFromContainers && settingsOf(project).keepFor === undefined
+  if (!isAbsent || keepBackups <= defaultKeepFor || highestEpochOf(record) === 0) return undefined
+  return {
+    loss: 'history',
+    service: '',
+    place: 'key',
+    former: { 'keep-backups': keepForText(keepBackups) },
+    lower: { 'keep-backups': keepForText(defaultKeepFor) },
+  }
+}
+
+const writtenDataOf = ({ project, directory }: Model, name: string): string[] =>
+  dataMountsOf(project, directory).flatMap(({ service, key, isWritable }) =>
+    service === name && isWritable ? key : [],
+  )
+
+const labelsIn = (labels: Labels = {}, names: readonly string[]): Record<string, string> =>
+  Object.fromEntries(names.flatMap((name) => (name in labels ? [[name, JSON.stringify(labels[name])]] : [])))

@@ -1,0 +1,292 @@
+/** Only an explicit value lowers the protection of a project. A rollback, a restore and a failed backup lower nothing. */
+import assert from 'node:assert/strict'
+import fs from 'node:fs'
+import { dataUnit } from 'registry/ownership'
+import { keepForOf } from 'rollcall-recovery/upkeep/project-retention'
+import { assertMentions } from '../../test/mentions.ts'
+import { matchSnapshot } from '../../test/snapshot.ts'
+import { previewProject } from '../deploy/src/cli/commands/plan.ts'
+import { modelWith } from '../deploy/src/proxy/variables.ts'
+import { resourcesOf } from '../deploy/src/resources/resources.ts'
+import { advisedSettings } from './advice.ts'
+import { ComposeUp } from './compose-double.ts'
+import { type ProjectFile, resolvedProject } from './project-file.ts'
+import { UnitBench } from './unit-bench.ts'
+
+const minute = 60_000
+const day = 86_400_000
+const up = 'compose up -d --remove-orphans'
+const db = { image: 'db:1', volumes: ['rows:/rows'] }
+const exclusive = { 'rollcall.failover': 'exclusive', 'rollcall.max-data-loss': '15m' }
+
+describe('the protection of a project', function () {
+  this.timeout(60_000)
+  let bench: UnitBench
+  beforeEach(() => {
+    bench = new UnitBench()
+  })
+  afterEach(() => bench.close())
+
+  const record = () => resourcesOf(bench.cluster()).records.project('shop')
+  const containerIds = (): string[] => bench.containers.map(({ Id }) => Id)
+  const project = () => ({
+    ...resolvedProject('shop', bench.directory, bench.file),
+    'x-rollcall': bench.settings,
+  })
+
+  function deploy(settings: object | undefined, file: ProjectFile = { db, web: {} }, status = 0): Promise<string> {
+    bench.settings = settings
+    return bench.apply(structuredClone(file), status)
+  }
+
+  /** As the hosts know it. */
+  async function protection(): Promise<{ minutes: Record<string, number>; units: string[] }> {
+    const jobs = bench.engines.flatMap(({ name }) => bench.contextOf(name).files.plan('shop')?.jobs ?? [])
+    const units = Object.entries((await record()).failovers ?? {}).filter(([, { standby }]) => standby !== '')
+    return {
+      minutes: Object.fromEntries(jobs.map(({ service, interval }) => [service, interval / minute])),
+      units: units.map(([name]) => name).sort(),
+    }
+  }
+  const none = { minutes: {}, units: [] }
+
+  async function refused(line = up): Promise<string> {
+    const before = { ids: containerIds(), protection: await protection() }
+    const output = await bench.expect(line, 1)
+    assert.deepEqual({ ids: containerIds(), protection: await protection() }, before)
+    return output
+  }
+
+  function paste(refusal: string, intention: 'To keep' | 'To give'): void {
+    const { 'x-rollcall': keys, services = {} } = advisedSettings(refusal, intention) ?? assert.fail(refusal)
+    bench.settings = { ...Object(bench.settings), ...keys }
+    for (const [name, { labels }] of Object.entries(services))
+      bench.file[name]!.labels = { ...bench.file[name]!.labels, ...labels }
+  }
+
+  describe('without a former setting', () => {
+    const cases: Record<string, { settings?: object; file?: ProjectFile }> = {
+      'a forgotten override file': { settings: { failover: true, 'takeover-after': '30s', 'keep-backups': '1y' } },
+      'the key backup': { settings: { backup: '1h' } },
+      'the labels': {
+        file: { db: { ...db, backup: '5m', labels: exclusive }, web: { labels: { 'rollcall.failover': 'true' } } },
+      },
+    }
+    for (const [name, { settings, file }] of Object.entries(cases))
+      it(`refuses plan and up for ${name}, and accepts the lines of either intention`, async () => {
+        await deploy(settings, file)
+        const before = await protection()
+        const forget = (): void => {
+          Object.assign(bench, { settings: undefined, file: { db: { ...db }, web: { image: 'app:2' } } })
+        }
+        forget()
+        const refusal = await refused()
+        const local = { ...modelWith(project(), bench.directory, {}), services: ['db', 'web'], removesOrphans: false }
+        const errors: string[] = []
+        await bench.run(async (cluster, open) => errors.push(...(await previewProject(open(cluster), local)).errors))
+        matchSnapshot(errors.join('\n'))
+        assertMentions(refusal, errors.join('\n'))
+        paste(refusal, 'To keep')
+        await bench.expect(up)
+        assert.deepEqual(await protection(), before)
+        forget()
+        paste(refusal, 'To give')
+        await bench.expect(up)
+        assert.deepEqual(await protection(), none)
+        forget()
+        await bench.expect(up)
+      })
+
+    it('needs a value for each variable', async () => {
+      Object.assign(bench, { defaultBackup: '1h', defaultFailover: true })
+      await deploy(undefined)
+      Object.assign(bench, { defaultBackup: undefined, defaultFailover: undefined })
+      assertMentions(await refused(), 'ROLLCALL_FAILOVER=1', 'ROLLCALL_FAILOVER=0', 'backup: 1h', 'backup: off')
+      const variables = { ROLLCALL_BACKUP: 'off', ROLLCALL_FAILOVER: '0' }
+      const { defaultBackup, defaultFailover } = modelWith(project(), bench.directory, variables)
+      Object.assign(bench, { defaultBackup, defaultFailover })
+      await bench.expect(up)
+      assert.deepEqual(await protection(), none)
+    })
+
+    it('judges only the named services, but the history for any service', async () => {
+      await deploy({ backup: '1h', 'keep-backups': '1y' })
+      bench.settings = { backup: '1h' }
+      assertMentions(await refused('compose up -d web'), 'keep-backups: 1y')
+      bench.settings = { 'keep-backups': '1y' }
+      await bench.expect('compose up -d web')
+      bench.settings = undefined
+      await bench.expect('compose run --rm db true')
+      assert.deepEqual((await protection()).minutes, { db: 60 })
+      assert.equal((await record()).keepBackups, 366 * day)
+    })
+
+    it('outlasts down and a rename, but not the removal of the data', async () => {
+      await deploy(undefined, { db: { ...db, backup: '1h' } })
+      bench.file = { database: db }
+      assertMentions(await refused(), 'database:', 'rollcall.backup: "1h"')
+      bench.file = { db }
+      await bench.expect('compose down')
+      assertMentions(await refused(), 'rollcall.backup: "1h"')
+      await bench.expect('compose down --volumes')
+      await bench.expect(up)
+    })
+
+    it('accepts a setting that has only changed its place', async () => {
+      await deploy(undefined, { db: { ...db, backup: '1h' }, dump: db })
+      await deploy(undefined, { db, dump: { ...db, backup: '1h' } })
+      await deploy({ backup: '1h' }, { db, dump: db })
+      assert.deepEqual((await protection()).minutes, { db: 60 })
+    })
+
+    it('is kept through the context, also if the Compose file is unreadable', async () => {
+      const throughContext = (isReadable: boolean): Promise<number> =>
+        bench.command(
+          async (client, { deployments }, { server }) => {
+            const { directory, clock } = bench
+            deployments.modelOf = async () => (isReadable ? modelWith(project(), directory, {}) : undefined)
+            await new ComposeUp('5.5', { project: project(), directory, client, server, clock }).run()
+            return 0
+          },
+          { isAnnounced: false },
+        )
+      const cache = { volumes: ['cache:/cache'] }
+      await deploy({ backup: '1h' }, { db, cache: { ...cache, backup: '5m' } })
+      bench.settings = undefined
+      bench.file.db!.labels = { version: '2' }
+      await assert.rejects(
+        bench.run(() => throughContext(true)),
+        /backup: 1h/,
+      )
+      await bench.run(() => throughContext(false))
+      assert.equal(bench.find('db')?.container.Labels.version, '2')
+      assert.deepEqual((await protection()).minutes, { db: 60, cache: 5 })
+      await deploy({ backup: 'off' }, bench.file)
+      bench.file.cache = cache
+      await assert.rejects(
+        bench.run(() => throughContext(false)),
+        /rollcall.backup: "5m"/,
+      )
+    })
+  })
+
+  it('keeps its backups with "failover: false", also for a new service, until "backup: off"', async () => {
+    await deploy({ failover: true, 'keep-backups': '1y' })
+    const output = await deploy({ failover: false, 'keep-backups': '1y' })
+    assert.doesNotMatch(output, /no effect/)
+    assert.deepEqual(await protection(), { minutes: { db: 15 }, units: [] })
+    await bench.expect('compose down')
+    await deploy({ failover: false, 'keep-backups': '1y' }, { db, files: { volumes: ['files:/files'] } })
+    assert.deepEqual((await protection()).minutes, { db: 15, files: 15 })
+    await deploy({ failover: false, backup: 'off' }, bench.file)
+    await deploy({ failover: false }, bench.file)
+    assert.deepEqual(await protection(), none)
+  })
+
+  describe('after a rollback', () => {
+    const next = { ...db, image: 'db:2' }
+    const cases: Record<string, { former: ProjectFile; settings?: object; today: ProjectFile }> = {
+      'no setting, from x-rollcall': { former: { db }, settings: { failover: true }, today: { db: next } },
+      'no setting, from labels': { former: { db }, today: { db: { ...next, backup: '5m', labels: exclusive } } },
+      'labels that turn it off': {
+        former: { db: { ...db, backup: 'off', labels: { 'rollcall.failover': 'false' } } },
+        settings: { failover: true },
+        today: { db: next },
+      },
+    }
+    for (const [name, { former, settings, today }] of Object.entries(cases))
+      it(`stays for a revision with ${name}`, async () => {
+        await deploy(undefined, former)
+        await deploy(settings, today)
+        const before = await protection()
+        assert.equal(before.units.length, 1)
+        await bench.expect('rollback --yes shop')
+        assert.equal(bench.stateOf('db'), 'db:1 running')
+        assert.deepEqual(await protection(), before)
+        await bench.expect('rollback --yes shop')
+        assert.equal(bench.stateOf('db'), 'db:2 running')
+      })
+
+    it('stays for a service with a former name, with its mirror and its history', async () => {
+      await deploy(undefined, { database: db })
+      await deploy({ failover: true, 'keep-backups': '1y' }, { db: next })
+      await bench.untilRoles('host1 host2 armed')
+      await bench.expect('rollback --yes shop')
+      assert.deepEqual(await protection(), { minutes: { database: 15 }, units: [dataUnit] })
+      assert.equal(bench.mirrorCopiesOn('host2').length, 1)
+      assert.equal(keepForOf(bench.contextOf('host2').files, 'shop'), 366 * day)
+    })
+
+    it('ends with an up of the old file, if that file has an explicit value', async () => {
+      const former = { db: { ...db, backup: 'off' } }
+      await deploy(undefined, former)
+      await deploy(undefined, { db: { ...next, backup: '1h' } })
+      await bench.expect('rollback --yes shop')
+      await deploy(undefined, former)
+      assert.deepEqual(await protection(), none)
+    })
+  })
+
+  it('stays after the restore of a backup from before its failover', async () => {
+    await deploy(undefined, { db: { ...db, backup: '1d' } })
+    await bench.expect('backup now shop')
+    await deploy(undefined, { db: { ...db, image: 'db:2', backup: '5m', labels: exclusive } })
+    await bench.expect('compose down')
+    await bench.expect('restore --yes shop')
+    assert.equal(bench.stateOf('db'), 'db:1 running')
+    assert.deepEqual(await protection(), { minutes: { db: 5 }, units: ['db'] })
+  })
+
+  describe('when the backup before an update fails', () => {
+    const site = (version: number): ProjectFile => ({
+      db: { ...db, image: `db:${version}`, host: 'host2', volumes: ['rows:/rows', './settings:/settings:ro'] },
+      web: { host: 'host3' },
+    })
+    const breakBackups = (): void => {
+      bench.restic.intercept = () => Promise.reject(new Error('host1 does not respond'))
+    }
+    beforeEach(async () => {
+      fs.writeFileSync(`${bench.directory}/settings`, 'old')
+      await deploy({ backup: '1h' }, site(1))
+    })
+
+    it('stops the update before any change, unless the printed command is used. A rollback continues', async () => {
+      breakBackups()
+      fs.writeFileSync(`${bench.directory}/settings`, 'new')
+      bench.file = site(2)
+      const refusal = await refused('compose up -d db')
+      matchSnapshot(refusal.slice(refusal.indexOf('cannot back up')))
+      assert.equal(bench.readFile('db', '/settings'), 'old')
+      assert.equal((await record()).updateMarks, undefined)
+      bench.requiresBackup = modelWith(project(), bench.directory, { ROLLCALL_REQUIRE_BACKUP: '0' }).requiresBackup!
+      assertMentions(await bench.expect('compose up -d db'), 'host1 does not respond', 'The update continues')
+      assert.equal(bench.stateOf('db'), 'db:2 running')
+      bench.requiresBackup = true
+      await bench.expect('rollback --yes shop')
+      assert.equal(bench.stateOf('db'), 'db:1 running')
+    })
+
+    it('lets up bring back a lost container, and change a setting', async () => {
+      breakBackups()
+      await bench.expect('compose down web')
+      await deploy({ backup: '2h' }, site(1))
+      assert.equal(bench.stateOf('web'), 'app:1 running')
+    })
+
+    it('lets up update the other services while the host with the data is down', async () => {
+      bench.cutPower('host2')
+      bench.file = { web: { image: 'app:2', host: 'host3' } }
+      await bench.type('compose up -d web')
+      assert.equal(bench.stateOf('web'), 'app:2 running', bench.log.join('\n'))
+    })
+  })
+
+  it('does not stop the updates in a cluster that has no place for backups yet', async () => {
+    bench.close()
+    bench = new UnitBench(undefined, 1)
+    bench.agent.node.api.peers = () => ['a']
+    await deploy({ failover: true })
+    await deploy({ failover: true }, { db: { ...db, image: 'db:2' } })
+    assert.equal(bench.stateOf('db'), 'db:2 running')
+  })
+})
