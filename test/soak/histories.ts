@@ -1,17 +1,19 @@
 /**
  * Runs random histories of a project with backups. Continues after a failed seed, and then exits with status 1.
  *
- *   node test/soak/histories.ts [--seeds 1-200] [--steps 10] [--on restic|doubles|docker] [--failover]
+ *   node test/soak/histories.ts [--seeds 1-200] [--steps 10] [--on restic|doubles|docker] [--failover | --settings]
  *
  * `restic` is the doubles with the real restic. `docker` needs root, and runs all seeds on one cluster.
  * `--failover` gives the project `x-rollcall: {failover: true}`, and compares power cuts with the promises of `status`.
+ * `--settings` drops and changes the keys of `x-rollcall`, and requires an explicit value for each loss of protection.
  */
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { parseArgs } from 'node:util'
 import { BenchDriver } from '../../compose/test/histories/bench-driver.ts'
 import { FailoverDriver } from '../../compose/test/histories/failover-driver.ts'
-import { runFailoverHistory, runHistory } from '../../compose/test/histories/history.ts'
+import { runFailoverHistory, runHistory, runSettingsHistory } from '../../compose/test/histories/history.ts'
+import { SettingsDriver } from '../../compose/test/histories/settings-driver.ts'
 import { HistoryHosts } from '../docker/backups/history-driver.ts'
 import { parseSeeds } from './seed-list.ts'
 
@@ -21,18 +23,29 @@ const { values } = parseArgs({
     steps: { type: 'string', default: '10' },
     on: { type: 'string', default: 'restic' },
     failover: { type: 'boolean', default: false },
+    settings: { type: 'boolean', default: false },
   },
 })
-const { on, steps, failover } = values
+const { on, steps, failover, settings } = values
 assert.match(on, /^(restic|doubles|docker)$/, `--on: expected restic, doubles or docker, received "${on}"`)
 assert.match(steps, /^[1-9]\d*$/, `--steps: expected a positive number, received "${steps}"`)
 assert.ok(!failover || on !== 'docker', '--failover: expected --on restic or --on doubles, received docker')
+assert.ok(
+  !settings || (on !== 'docker' && !failover),
+  '--settings: expected --on restic or --on doubles, and no --failover',
+)
 const seeds = parseSeeds(values.seeds)
 const hosts = on === 'docker' ? new HistoryHosts() : undefined
 const failedSeeds: number[] = []
 const totals: Record<string, number> = {}
 // A bench replaces `console.log` during a command, which may hang.
 const { log } = console
+
+function run(seed: number): Promise<Record<string, number>> {
+  if (failover) return runFailoverHistory(new FailoverDriver(on === 'restic'), seed, Number(steps))
+  if (settings) return runSettingsHistory(new SettingsDriver(on === 'restic'), seed, Number(steps))
+  return runHistory(hosts?.driverFor(seed) ?? new BenchDriver(on === 'restic'), seed, Number(steps))
+}
 
 if (on === 'restic')
   process.env.PATH = `${execFileSync('scripts/tools/peer-restic.sh', { encoding: 'utf8' }).trim()}:${process.env.PATH}`
@@ -41,9 +54,7 @@ try {
   for (const seed of seeds) {
     const began = performance.now()
     try {
-      const counts = failover
-        ? await runFailoverHistory(new FailoverDriver(on === 'restic'), seed, Number(steps))
-        : await runHistory(hosts?.driverFor(seed) ?? new BenchDriver(on === 'restic'), seed, Number(steps))
+      const counts = await run(seed)
       for (const [name, count] of Object.entries(counts)) totals[name] = (totals[name] ?? 0) + count
       const takeovers = failover ? `${counts['checked takeovers'] ?? 0} takeovers, ` : ''
       log(
@@ -65,7 +76,7 @@ log(
 )
 if (failedSeeds.length > 0)
   log(
-    `To repeat the failed seeds: scripts/soak.sh histories ${failedSeeds} --on ${on} --steps ${steps}${failover ? ' --failover' : ''}`,
+    `To repeat the failed seeds: scripts/soak.sh histories ${failedSeeds} --on ${on} --steps ${steps}${failover ? ' --failover' : ''}${settings ? ' --settings' : ''}`,
   )
 log(`${seeds.length - failedSeeds.length} passed, ${failedSeeds.length} failed`)
 process.stdout.write('', () => process.exit(failedSeeds.length > 0 ? 1 : 0))

@@ -34,7 +34,9 @@ async function run(seed: number, mark: string, finder: Finder): Promise<unknown>
   if (finder === 'jobs') return (await load('jobs/bench-driver')).runOnDoubles(seed)
   const { BenchDriver } = await load('histories/bench-driver')
   const { FailoverDriver } = await load('histories/failover-driver')
-  const { runHistory, runFailoverHistory } = await load('histories/history')
+  const { SettingsDriver } = await load('histories/settings-driver')
+  const { runHistory, runFailoverHistory, runSettingsHistory } = await load('histories/history')
+  if (finder === 'settings') return runSettingsHistory(new SettingsDriver(false), seed)
   return finder ? runFailoverHistory(new FailoverDriver(false), seed) : runHistory(new BenchDriver(false), seed)
 }
 

@@ -4,16 +4,18 @@ import { checkOldData } from './failover-actions.ts'
 import type { FailoverDriver } from './failover-driver.ts'
 import { beginWithFailover, failoverSteps } from './failover-steps.ts'
 import { retentionSteps } from './retention-steps.ts'
+import type { SettingsDriver } from './settings-driver.ts'
+import { beginWithSettings, SettingsUser, settingsSteps } from './settings-steps.ts'
 import { begin, type Step, steps } from './steps.ts'
 import { User } from './user.ts'
 
-interface Outline<D extends Driver> {
-  begin(user: User<D>): Promise<void>
-  steps: Record<string, Step<User<D>>>
+interface Outline<U extends User> {
+  begin(user: U): Promise<void>
+  steps: Record<string, Step<U>>
   /** The other steps before the last step are random. */
   firstSteps: string[]
   lastStep: string
-  afterStep?(user: User<D>): void
+  afterStep?(user: U): void
 }
 
 /** Ends with a restore, and closes the driver. @returns `User.counts` @throws Error with the seed and the history */
@@ -45,11 +47,20 @@ export const runFailoverHistory = (
     afterStep: checkOldData,
   })
 
-async function run<D extends Driver>(
-  user: User<D>,
+/** Like `runHistory`, but drops and changes the keys of `x-rollcall`, and ends with a forgotten override file. */
+export const runSettingsHistory = (driver: SettingsDriver, seed: number, length = 10): Promise<User['counts']> =>
+  run(new SettingsUser(driver, seed), seed, length, {
+    begin: beginWithSettings,
+    firstSteps: [],
+    steps: settingsSteps,
+    lastStep: 'forget the override file',
+  })
+
+async function run<U extends User>(
+  user: U,
   seed: number,
   length: number,
-  { begin, steps, firstSteps, lastStep, afterStep }: Outline<D>,
+  { begin, steps, firstSteps, lastStep, afterStep }: Outline<U>,
 ): Promise<User['counts']> {
   try {
     await begin(user)

@@ -7,8 +7,8 @@ interface PlantedBug {
   file: string
   find: string
   replace: string
-  /** Default: the histories without failover. `months` is the simulation in `test/backup-months`, `hosts` is `test/hosts/sequence.ts`, and `jobs` is `test/jobs/job-sequence.ts`. */
-  foundBy?: 'failover' | 'months' | 'hosts' | 'jobs'
+  /** Default: the histories without failover. `settings` is the histories that change `x-rollcall`, `months` is the simulation in `test/backup-months`, `hosts` is `test/hosts/sequence.ts`, and `jobs` is `test/jobs/job-sequence.ts`. */
+  foundBy?: 'failover' | 'settings' | 'months' | 'hosts' | 'jobs'
 }
 
 export const plantedBugs: Record<string, PlantedBug> = {
@@ -36,6 +36,24 @@ export const plantedBugs: Record<string, PlantedBug> = {
     file: 'deploy/src/operations/restores/restored-containers.ts',
     find: '!services[service]?.isStopped',
     replace: 'true',
+  },
+  'settings: an absent key ends the failover': {
+    file: 'deploy/src/model/protection/absent-settings.ts',
+    find: "return givesSetting(project, 'failover')",
+    replace: 'return true',
+    foundBy: 'settings',
+  },
+  'settings: "failover: false" ends the backups': {
+    file: 'deploy/src/operations/backups/project-backups.ts',
+    find: 'withContinuedBackups(model, state.record)',
+    replace: 'model',
+    foundBy: 'settings',
+  },
+  'settings: a rollback ends the backups': {
+    file: 'deploy/src/model/protection/kept-protection.ts',
+    find: 'keep(backupLabel)',
+    replace: 'return',
+    foundBy: 'settings',
   },
   'a takeover mixes two moments': {
     file: 'recovery/src/mirror/standby-backups.ts',

@@ -195,7 +195,7 @@ async function rollBack(user: User, option: string): Promise<void> {
   await user.achieve(`rollback --yes${option} ${user.driver.project}`, true)
 }
 
-function changeImage(user: User): void {
+export function changeImage(user: User): void {
   const service = user.pick(servicesOf(user))
   const { image = '' } = named(user.containers, service) ?? user.file[service]!
   user.file[service]!.image = `app:${(Number(image.at(-1)) % imageVersions) + 1}`
