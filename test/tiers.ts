@@ -60,6 +60,7 @@ export const testRows: readonly TestRow[] = [
   ['compose/test/{earlier-disks,further-targets}', 'ci', 'deploy', 10],
   ['compose/test/slow/{append-only,released-history,released-mirror}', 'ci', 'deploy', 15],
   ['compose/test/{unit-faults,unit-settings,units,unchanged-up}', 'ci', 'deploy', 20],
+  ['compose/test/{database-volumes,host-files,local-mounts}', 'ci', 'deploy', 3],
   ['compose/test/recorded-modes', 'ci', 'deploy', 15],
   ['compose/test/{backup-evacuation,history-passes,unit-history}', 'ci', 'deploy', 7],
   ['compose/test/{backup-ls,keep-backups,lowered-protection,lying-dates}', 'ci', 'deploy', 5],

@@ -70,6 +70,14 @@ describe('a read-only path of the host', function () {
       assert.deepEqual(hostsOfWeb(), ['host1'])
     })
 
+    it('does not move a service away from the port at which clients reach it', async () => {
+      const web = { volumes: [mount], keys: { ports: [{ target: 80, published: '8080' }] } }
+      await bench.apply({ web })
+      provideOn('host2')
+      await bench.apply({ web: { ...web, image: 'app:2' } })
+      assert.deepEqual(hostsOfWeb(), ['host1'])
+    })
+
     it('leads a drain to a host with the content', async () => {
       provideOn('host1', 'host3')
       await bench.apply({ web: replicas(1) })

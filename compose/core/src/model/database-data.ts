@@ -99,7 +99,7 @@ const dumpDirectory = /^[^/]*(backup|dump|archive|snapshot|import|export)/i
 
 /** The name of the database that keeps its data at, in or below this path of the service's container. */
 export function databaseAt(service: ComposeService, target: string): string | undefined {
-  const image = posix.basename((service.image ?? '').replace(/@.*/, '')).replace(/:.*/, '')
+  const image = imageNameOf(service)
   const mounted = posix.resolve('/', target)
   const isInside = (path: string): boolean =>
     contains(path, mounted) && !dumpDirectory.test(posix.relative(path, mounted))
@@ -114,11 +114,15 @@ export function databaseAt(service: ComposeService, target: string): string | un
   })?.name
 }
 
+/** The last part of the image's name, without the tag. */
+export const imageNameOf = ({ image = '' }: ComposeService): string =>
+  posix.basename(image.replace(/@.*/, '')).replace(/:.*/, '')
+
 /** Whether another mount hides the path from the mount at `mounted`. */
 const hasCloserMount = ({ volumes = [] }: ComposeService, mounted: string, path: string): boolean =>
   volumes.some(({ target }) => contains(target, path) && !contains(target, mounted))
 
-function pathsOfOptions({ command }: ComposeService, options: readonly string[]): string[] {
+export function pathsOfOptions({ command }: ComposeService, options: readonly string[]): string[] {
   const words = (command ?? []).flatMap((word) => word.split(/[\s=]+/))
   return words.filter((word, at) => posix.isAbsolute(word) && options.includes(words[at - 1] ?? ''))
 }

@@ -64,8 +64,8 @@ export interface FormerData {
 }
 
 export interface UncoveredData {
-  reason: 'no-label' | 'no-container' | 'remote'
-  /** Such as "the volume shop_data". */
+  reason: 'no-label' | 'no-container' | 'no-mount' | 'remote'
+  /** Such as "the volume shop_data". For `no-mount`, the path in the container. */
   titles: string[]
   /** The lines for `x-rollcall.data` that would end the warning, such as `cache: disposable`. */
   lines?: string[] | undefined

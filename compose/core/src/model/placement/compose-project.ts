@@ -46,6 +46,9 @@ export interface ComposeService {
   labels?: Record<string, string>
   annotations?: Record<string, string>
   command?: string[] | null
+  entrypoint?: string[] | null
+  working_dir?: string
+  tmpfs?: string | string[]
   environment?: Record<string, string | null>
   scale?: number
   deploy?: {

@@ -30,6 +30,8 @@ export interface HostFiles {
   lackingHosts: string[]
   /** The hosts on which the service has mounted the path so far, with or without content. */
   formerHosts: string[]
+  /** Whether the service may stay on those hosts, because it cannot leave them. */
+  mayStay: boolean
 }
 
 export interface PlacementInput {
@@ -53,8 +55,6 @@ export interface PlacementInput {
   /** The services whose existing containers have anonymous volumes, which Compose passes on to their replacements. */
   anonymousVolumes: string[]
   hostFiles?: HostFiles[]
-  /** The services that may stay on their `formerHosts`, because no host with their `hostFiles` suits them. */
-  immovableServices?: string[]
   /** The networks that exist already, by Docker's name. */
   networks: Record<string, { hosts: string[]; spansHosts: boolean }>
   /** The host of each container that the project refers to with `container:NAME`. */

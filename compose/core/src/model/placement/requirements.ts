@@ -3,9 +3,7 @@
 import { listOf } from '../lists.ts'
 import type { ComposeService } from './compose-project.ts'
 import { architectureOf, isRoleConstraint, parseConstraint } from './constraints.ts'
-import { usesHardware } from './drained-hosts.ts'
 import type { HostFacts, PlacementInput } from './placement-shapes.ts'
-import { hostBoundPortsOf } from './ports.ts'
 import type { Mount } from './project-data.ts'
 import { networksOf } from './project-networks.ts'
 import { describeData } from './wording.ts'
@@ -65,8 +63,8 @@ export function requirementsOf(
   if (mounts.length > 0 && silent.length > 0)
     add('data', silent, `${name} ran with its data on ${listOf(silent)}`, moveAdvice(input, name))
 
-  for (const { path, lackingHosts, formerHosts } of input.hostFiles?.filter((each) => each.service === name) ?? []) {
-    const mayStay = input.immovableServices?.includes(name) || belongsToItsHosts(service, name)
+  const hostFiles = input.hostFiles?.filter((each) => each.service === name) ?? []
+  for (const { path, lackingHosts, formerHosts, mayStay } of hostFiles) {
     const excluded = lackingHosts.filter((host) => !(mayStay && formerHosts.includes(host)))
     if (excluded.length > 0)
       add(
@@ -107,10 +105,6 @@ export function requirementsOf(
   }
   return requirements
 }
-
-/** Whether a move to another host would cut off clients, or change what the service does. */
-const belongsToItsHosts = (service: ComposeService, name: string): boolean =>
-  service.deploy?.mode === 'global' || usesHardware(service) || hostBoundPortsOf(service, name).length > 0
 
 export const labelledHostsOf = ({ labels }: ComposeService): string[] =>
   labels?.['rollcall.host']?.match(/[^,\s]+/g) ?? []

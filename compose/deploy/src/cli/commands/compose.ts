@@ -26,7 +26,7 @@ import {
   isSet,
   parseComposeArguments,
 } from './compose-arguments.ts'
-import { recordModes, warnOfFormerData, warnOfUncoveredData } from './data-warnings.ts'
+import { recordModes, reviewRemoval, warnOfFormerData, warnOfUncoveredData } from './data-warnings.ts'
 import { type LocalProject, readInput, readLocalProject } from './local-project.ts'
 import { withoutPipes } from './piped-files.ts'
 import { planProject, previewProject } from './plan.ts'
@@ -140,6 +140,9 @@ export async function runCommand(
   const review = reading && isDetachedUp(parsed) ? await reviewUp(context, parsed, reading, readAgain) : undefined
   // The other commands also work with only a project name.
   const local = await reading?.catch((error) => (creates ? Promise.reject(error) : undefined))
+  const projectName = parsed.options.get('project-name')?.at(-1) ?? process.env.COMPOSE_PROJECT_NAME
+  if (local === undefined && projectName && command === 'down' && !isSet(parsed, 'dry-run'))
+    await deployments.change(projectName, (deployment) => reviewRemoval(context, deployment, undefined, parsed))
   if (local === undefined) return run()
   if (isSet(parsed, 'dry-run')) return dryRun(context, parsed, local, run)
   deployments.announcement = {
@@ -174,6 +177,7 @@ export async function changeProject(
   const outcome = await deployments.change(local.project.name, async (deployment) => {
     former = formerProjectOf(deployment.state)
     await requireChangeable(context, deployment, local, parsed)
+    if (command === 'down' || command === 'rm') await reviewRemoval(context, deployment, local, parsed)
     if (command === 'down' && parsed.operands.length === 0) deployment.revisions.noteRemoval()
     await prepareJobs(deployment, parsed, local.services)
     if (!creatingCommands.includes(command)) {

@@ -1,16 +1,27 @@
-/** What `up` and `status` say about data that was left behind or has no backup. Only `up` has the Compose file, so it records both. */
+/** What the commands say about data that is left behind or has no backup. `status` lacks the Compose file, so the other commands record both. */
 import type { Client } from 'registry/client'
-import { messageOf } from 'rollcall-core/model/errors'
+import { messageOf, Refusal } from 'rollcall-core/model/errors'
 import { type HostContainer, serviceRecordIn } from 'rollcall-core/model/observed-record'
+import { contains } from 'rollcall-core/model/placement/project-data'
 import type { ProjectRecord } from 'rollcall-core/model/project-record'
+import { isKnownToDeclareVolume } from 'rollcall-core/model/unmounted-databases'
 import type { Deployment } from '../../operations/projects/deployment.ts'
+import { anonymousDatabases, detachmentText, recordDetachment } from '../../operations/projects/detached-databases.ts'
 import { formerDataOf, formerDataText, recordFormerData, unusedData } from '../../operations/projects/former-data.ts'
 import type { LockedProject } from '../../operations/projects/locked-project.ts'
 import { postponedModeWarnings } from '../../operations/projects/mode-warnings.ts'
 import type { ProjectModel } from '../../operations/projects/project-planner.ts'
-import { observeProject } from '../../operations/projects/project-state.ts'
-import { sendersOf, uncoveredData, uncoveredDataText } from '../../operations/projects/uncovered-data.ts'
+import { observeProject, type ProjectState } from '../../operations/projects/project-state.ts'
+import {
+  sendersOf,
+  uncoveredData,
+  uncoveredDataText,
+  unmountedDatabases,
+} from '../../operations/projects/uncovered-data.ts'
 import type { Resources } from '../../resources/resources.ts'
+import { confirm } from '../confirmation.ts'
+import { type ComposeArguments, isSet } from './compose-arguments.ts'
+import type { LocalProject } from './local-project.ts'
 
 type Project = Awaited<ReturnType<Client['operator']['projects']>>['value'][number]
 
@@ -48,9 +59,62 @@ export function warnOfUncoveredData(deployment: LockedProject, model: ProjectMod
   for (const [service, entries] of uncoveredData(state, model)) {
     serviceRecordIn(state.record, service).uncoveredData = entries
     // The set-up of a backup names the mounts that the backup leaves out.
-    if (!sendersOf(state, model).includes(service))
-      for (const entry of entries) deployment.warnEachTime(uncoveredDataText(service, entry))
+    const isSender = sendersOf(state, model).includes(service)
+    for (const entry of entries.filter(({ reason }) => reason === 'no-mount' || !isSender))
+      deployment.warnEachTime(uncoveredDataText(service, entry))
   }
+}
+
+/** For `plan`, which has no containers that would show the volumes of the images. */
+export async function unmountedDatabaseWarnings(
+  { images }: Resources,
+  state: ProjectState,
+  model: LocalProject,
+): Promise<string[]> {
+  const warnings: string[] = []
+  for (const [service, path] of unmountedDatabases(state, model)) {
+    if (!model.services.includes(service)) continue
+    const definition = model.project.services[service] ?? {}
+    const image = await images.inspect(definition.image ?? '')
+    const hasVolume = image
+      ? Object.keys(image.value.Config?.Volumes ?? {}).some((target) => contains(target, path))
+      : isKnownToDeclareVolume(definition)
+    if (!hasVolume) warnings.push(uncoveredDataText(service, { reason: 'no-mount', titles: [path] }))
+  }
+  return warnings
+}
+
+/**
+ * Call before `down` or `rm`. Only `down` asks, because `rm` has its own question.
+ * @param local undefined if the command has only the project's name
+ * @throws Refusal unless the user agrees that the databases in anonymous volumes start empty
+ */
+export async function reviewRemoval(
+  resources: Resources,
+  { state }: LockedProject,
+  local: LocalProject | undefined,
+  parsed: ComposeArguments,
+): Promise<void> {
+  if (isSet(parsed, 'volumes') || isSet(parsed, 'v')) return
+  const project = local?.project ?? { name: state.name, services: {} }
+  const isSelected = (service: string): boolean =>
+    local ? local.services.includes(service) : parsed.operands.length === 0 || parsed.operands.includes(service)
+  const isRemovedOrphan = (service: string): boolean => local?.removesOrphans === true && !(service in project.services)
+  const databases = await anonymousDatabases(
+    resources,
+    state,
+    project,
+    (name) => isSelected(name) || isRemovedOrphan(name),
+  )
+  // No later `up` starts an orphan.
+  const needed = databases.filter(({ service }) => isSelected(service))
+  if (parsed.command === 'down' && needed.length > 0) {
+    const text = detachmentText(project.name, needed)
+    if (!process.stdin.isTTY) throw new Refusal(text)
+    resources.log(`Warning: ${text}`)
+    await confirm('Remove the containers anyway?', false)
+  }
+  recordDetachment(state, databases)
 }
 
 /** Contacts the hosts only if data was left behind. @param only the name of one project */
@@ -77,7 +141,7 @@ function backupWarnings({ Name: Project, Services }: Project, record: ProjectRec
   return Object.entries(record.services).flatMap(([Service, { uncoveredData = [] }]) => {
     const { Backup } = Services.find(({ Name }) => Name === Service) ?? {}
     return uncoveredData
-      .filter(({ reason }) => (reason === 'remote' ? !Backup?.Notices : !Backup))
+      .filter(({ reason }) => reason === 'no-mount' || (reason === 'remote' ? !Backup?.Notices : !Backup))
       .map((entry): DataWarning => ({ Project, Service, Kind: 'no-backup', Text: uncoveredDataText(Service, entry) }))
   })
 }

@@ -42,6 +42,7 @@ import { missingSiteAdvice, siteWarnings } from '../sites/site-advice.ts'
 import { backupTables, plannedBackups } from './backups/backup-table.ts'
 import { parseComposeArguments } from './compose-arguments.ts'
 import { dataTables, plannedData } from './data-table.ts'
+import { unmountedDatabaseWarnings } from './data-warnings.ts'
 import { failoverTables, plannedFailover } from './failover-table.ts'
 import { type LocalProject, readInput, readLocalProject } from './local-project.ts'
 import { withoutPipes } from './piped-files.ts'
@@ -175,6 +176,7 @@ export async function previewProject(resources: Resources, local: LocalProject):
       ...failoverWarnings(state, local, standbys),
       ...newPortWarnings(local, state.containers),
       ...dataWarnings,
+      ...(await unmountedDatabaseWarnings(resources, state, local)),
       ...(await shareWarnings(planner, local, standbys, services)),
       ...(await siteWarnings(resources, { planner, state }, local)),
     ],

@@ -2,7 +2,7 @@
 
 import { followingPortConflicts, nonForwardingHostWarnings } from 'rollcall-core/model/placement/following-ports'
 import { groupsOf } from 'rollcall-core/model/placement/groups'
-import type { Placement, PlacementInput } from 'rollcall-core/model/placement/placement-shapes'
+import type { HostFiles, Placement, PlacementInput } from 'rollcall-core/model/placement/placement-shapes'
 import { networksOf } from 'rollcall-core/model/placement/project-networks'
 import { displacementWarnings } from '../sites/traefik-ports.ts'
 import { assignHosts } from './assignment.ts'
@@ -11,10 +11,12 @@ import { warningsOf } from './warnings.ts'
 /** A service stays on an unreachable host if it ran there or has data there; the caller decides whether the command can continue. */
 export function placeProject(input: PlacementInput): Placement {
   const placement = placeServices(input)
-  const refused = placement.conflicts.flatMap(({ services }) => services)
+  const isRefused = ({ service }: HostFiles): boolean =>
+    placement.conflicts.some(({ services }) => services.includes(service))
+  if (!input.hostFiles?.some(isRefused)) return placement
   // A service that already runs without its files must keep deploying.
-  const lacksFiles = input.hostFiles?.some(({ service }) => refused.includes(service))
-  return lacksFiles ? placeServices({ ...input, immovableServices: refused }) : placement
+  const hostFiles = input.hostFiles.map((each) => (isRefused(each) ? { ...each, mayStay: true } : each))
+  return placeServices({ ...input, hostFiles })
 }
 
 function placeServices(input: PlacementInput): Placement {

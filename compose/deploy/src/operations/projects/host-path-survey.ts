@@ -3,8 +3,9 @@ import type { Host } from 'rollcall-core/engine/hosts'
 import { MountTable } from 'rollcall-core/files/mount-table'
 import { isSystemPath } from 'rollcall-core/model/data-places'
 import { listOf, union } from 'rollcall-core/model/lists'
-import { hostState } from 'rollcall-core/model/placement/drained-hosts'
+import { hostState, usesHardware } from 'rollcall-core/model/placement/drained-hosts'
 import type { HostFiles } from 'rollcall-core/model/placement/placement-shapes'
+import { hostBoundPortsOf } from 'rollcall-core/model/placement/ports'
 import { dataMountsOf, mountsOf } from 'rollcall-core/model/placement/project-data'
 import { SerialQueues } from 'rollcall-core/model/serial-queues'
 import { hasLocalData, localStats } from '../../resources/files/checkout.ts'
@@ -41,7 +42,13 @@ export class HostPathSurvey {
       const found = await Promise.all(reachable.map((host) => this.#examine(host, path, all)))
       const lackingHosts = reachable.flatMap(({ name }, at) => (found[at] === false ? name : []))
       if (found.includes(true) && lackingHosts.length > 0)
-        uneven.push({ service, path, lackingHosts, formerHosts: this.#formerHostsOf(service, path) })
+        uneven.push({
+          service,
+          path,
+          lackingHosts,
+          formerHosts: this.#formerHostsOf(service, path),
+          mayStay: belongsToItsHosts(model, service),
+        })
     }
     return uneven
   }
@@ -108,6 +115,12 @@ export class HostPathSurvey {
       return this.#hasData.get(`${host.name} ${path}`)
     })
   }
+}
+
+/** Whether a move to another host would cut off clients, or change what the service does. */
+function belongsToItsHosts({ project }: ProjectModel, name: string): boolean {
+  const service = project.services[name]
+  return service?.deploy?.mode === 'global' || usesHardware(service) || hostBoundPortsOf(service, name).length > 0
 }
 
 /** New data normally starts empty. */

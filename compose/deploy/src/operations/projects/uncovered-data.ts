@@ -5,19 +5,55 @@ import { type DataMode, leavesOutFiles } from 'rollcall-core/model/data-modes'
 import { deviceOf, isSystemPath } from 'rollcall-core/model/data-places'
 import { dataKeyText, declaredMountsOf, modeOfDeclared } from 'rollcall-core/model/declared-mounts'
 import type { MountPoint } from 'rollcall-core/model/docker-shapes'
+import { asksForOwnFailover } from 'rollcall-core/model/failover/failover-policy'
+import { settingsOf } from 'rollcall-core/model/failover/project-settings'
 import { composeIdentity } from 'rollcall-core/model/labels'
 import { listOf, union } from 'rollcall-core/model/lists'
 import { isAnonymousVolume } from 'rollcall-core/model/observed-record'
+import type { ComposeService } from 'rollcall-core/model/placement/compose-project'
 import { replicaCountOf } from 'rollcall-core/model/placement/groups'
 import { contains, dataMountsOf, type Mount } from 'rollcall-core/model/placement/project-data'
 import { describeData } from 'rollcall-core/model/placement/wording'
 import type { UncoveredData } from 'rollcall-core/model/project-record'
+import { unmountedDataPathOf } from 'rollcall-core/model/unmounted-databases'
 import { dataSettingsKey, dataSettingsOf, obstacleToMode } from '../../model/data-settings.ts'
 import type { ProjectModel } from './project-planner.ts'
 import { containersOf, type ProjectState } from './project-state.ts'
 
 /** By service. Leaves out the services that turn their backups off, and disposable and shared data. */
 export function uncoveredData(state: ProjectState, model: ProjectModel): Map<string, UncoveredData[]> {
+  const found = uncoveredMounts(state, model)
+  for (const [service, path] of unmountedDatabases(state, model)) {
+    // Only a container shows the volumes of its image.
+    const lacksMount = containersOf(state, service).some(
+      ({ container }) => !container.Mounts?.some(({ Destination }) => contains(Destination, path)),
+    )
+    if (lacksMount) found.getOrInsert(service, []).push({ reason: 'no-mount', titles: [path] })
+  }
+  return found
+}
+
+/** In a project with backups or failover: the directory of each database for which the Compose file has no mount, by service. */
+export function unmountedDatabases(state: ProjectState, model: ProjectModel): Map<string, string> {
+  const { project, defaultBackup, defaultFailover } = model
+  const services = Object.entries(project.services)
+  const isProtected =
+    settingsOf(project).failover !== undefined ||
+    sendersOf(state, model).length > 0 ||
+    services.some(
+      ([, { labels }]) => backupPolicyOf(labels, defaultBackup) || asksForOwnFailover(labels, defaultFailover),
+    )
+  const found = new Map<string, string>()
+  for (const [service, definition] of isProtected ? services : []) {
+    const path = unmountedDataPathOf(definition)
+    if (path !== undefined && !turnsBackupsOff(definition)) found.set(service, path)
+  }
+  return found
+}
+
+const turnsBackupsOff = ({ labels = {} }: ComposeService): boolean => backupLabel in labels && !backupPolicyOf(labels)
+
+function uncoveredMounts(state: ProjectState, model: ProjectModel): Map<string, UncoveredData[]> {
   const { project, directory } = model
   const senders = sendersOf(state, model)
   const needsBackup = ({ key }: Mount): boolean => !leavesOutFiles(state.record.dataModes?.[key])
@@ -30,7 +66,7 @@ export function uncoveredData(state: ProjectState, model: ProjectModel): Map<str
   const savedVolumes = senders.flatMap((service) => anonymousVolumesOf(state, service)).map(({ Name }) => Name)
   const found = new Map<string, UncoveredData[]>()
   for (const [service, definition] of senders.length > 0 ? Object.entries(project.services) : []) {
-    const { labels = {}, profiles } = definition
+    const { profiles } = definition
     const { volumes = [], paths = {} } = state.record.services[service] ?? {}
     const isDeployed = hasContainer(state, service)
     const mayWrite =
@@ -38,7 +74,7 @@ export function uncoveredData(state: ProjectState, model: ProjectModel): Map<str
       profiles?.length ||
       replicaCountOf(definition) === 0 ||
       volumes.length + Object.keys(paths).length > 0
-    if (!mayWrite || (backupLabel in labels && !backupPolicyOf(labels))) continue
+    if (!mayWrite || turnsBackupsOff(definition)) continue
     const own = written.filter((mount) => mount.service === service && !isCovered(mount))
     const local = own.filter((mount) => storageOf(model, mount) === 'local')
     const remote = own.filter((mount) => storageOf(model, mount) === 'remote')
@@ -66,6 +102,7 @@ export function uncoveredDataText(service: string, { reason, titles, lines = [] 
   const remedies: Record<UncoveredData['reason'], string> = {
     'no-label': `Give ${service} the label ${backupLabel}=1h, or ${backupLabel}=off if it needs no backup.`,
     'no-container': `${service} has no lasting container. Also mount the data, writable, in a service with backups, or give ${service} the label ${backupLabel}=off.`,
+    'no-mount': `No mount has that directory, so ${service} starts empty after a recreation or a takeover. Add "${service}-data:${titles[0]}" to the volumes of ${service}, and "${service}-data:" to the top-level volumes. If the data may be lost, give ${service} the label ${backupLabel}=off.`,
     remote:
       'Backups leave out network shares, devices and volumes of other drivers, so back the data up in another way.',
   }
