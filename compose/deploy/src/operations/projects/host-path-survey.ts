@@ -4,14 +4,15 @@ import { MountTable } from 'rollcall-core/files/mount-table'
 import { isSystemPath } from 'rollcall-core/model/data-places'
 import { listOf, union } from 'rollcall-core/model/lists'
 import { hostState, usesHardware } from 'rollcall-core/model/placement/drained-hosts'
-import type { HostFiles } from 'rollcall-core/model/placement/placement-shapes'
+import type { HostFiles, PlacementInput } from 'rollcall-core/model/placement/placement-shapes'
 import { hostBoundPortsOf } from 'rollcall-core/model/placement/ports'
 import { dataMountsOf, mountsOf } from 'rollcall-core/model/placement/project-data'
 import { SerialQueues } from 'rollcall-core/model/serial-queues'
 import { hasLocalData, localStats } from '../../resources/files/checkout.ts'
 import type { Resources } from '../../resources/resources.ts'
-import type { ProjectModel } from './project-planner.ts'
 import { containersOf, type ProjectState } from './project-state.ts'
+
+type Project = Pick<PlacementInput, 'project' | 'directory'>
 
 export interface MountedPath {
   name: string
@@ -31,7 +32,7 @@ export class HostPathSurvey {
   }
 
   /** The read-only paths of these services that some host has and another host lacks. Asks no host if there is only one. */
-  async unevenFiles(model: ProjectModel, services: readonly string[]): Promise<HostFiles[]> {
+  async unevenFiles(model: Project, services: readonly string[]): Promise<HostFiles[]> {
     const { hosts } = this.#resources
     const mounts = this.#readOnlyMounts(model).filter(({ service }) => services.includes(service))
     if (mounts.length === 0 || hosts.all.length < 2) return []
@@ -56,7 +57,7 @@ export class HostPathSurvey {
   /** For a container that is about to be created. */
   async warningsFor(
     host: Host,
-    { project, directory }: ProjectModel,
+    { project, directory }: Project,
     service: string,
     paths: readonly MountedPath[],
   ): Promise<string[]> {
@@ -82,7 +83,7 @@ export class HostPathSurvey {
   }
 
   /** Leaves out data, the files that `up` copies, and the paths whose content differs from host to host, such as logs. */
-  #readOnlyMounts({ project, directory }: ProjectModel): { service: string; path: string }[] {
+  #readOnlyMounts({ project, directory }: Project): { service: string; path: string }[] {
     const ignored = [...dataMountsOf(project, directory).map(({ key }) => key), ...(project.sharedData ?? [])]
     // A model that was rebuilt from containers lacks `parentPaths`, but those containers mount the copies.
     const isCopied = (service: string, path: string): boolean =>
@@ -118,7 +119,7 @@ export class HostPathSurvey {
 }
 
 /** Whether a move to another host would cut off clients, or change what the service does. */
-function belongsToItsHosts({ project }: ProjectModel, name: string): boolean {
+function belongsToItsHosts({ project }: Project, name: string): boolean {
   const service = project.services[name]
   return service?.deploy?.mode === 'global' || usesHardware(service) || hostBoundPortsOf(service, name).length > 0
 }
