@@ -139,6 +139,20 @@ describe('the protection of a project', function () {
       assert.deepEqual((await protection()).minutes, { db: 60 })
     })
 
+    it('accepts a label that the image has', async () => {
+      await deploy(undefined, { db: { ...db, backup: '1h' } })
+      bench.file = { db }
+      const errorCount = await bench.run(async (cluster, open) => {
+        const resources = open(cluster)
+        const image = (await resources.images.inspect('db:1'))!
+        const value = { ...image.value, Config: { Labels: { 'rollcall.backup': '1h' } } }
+        resources.images.inspect = async () => ({ ...image, value })
+        const local = { ...modelWith(project(), bench.directory, {}), services: ['db'], removesOrphans: false }
+        return (await previewProject(resources, local)).errors.length
+      })
+      assert.equal(errorCount, 0)
+    })
+
     it('is kept through the context, also if the Compose file is unreadable', async () => {
       const throughContext = (isReadable: boolean): Promise<number> =>
         bench.command(
@@ -271,6 +285,17 @@ describe('the protection of a project', function () {
       await bench.expect('compose down web')
       await deploy({ backup: '2h' }, site(1))
       assert.equal(bench.stateOf('web'), 'app:1 running')
+    })
+
+    it('stops the update while the receiver is down, until that host is abandoned', async () => {
+      const { receiver } = (await record()).backups!['shop.db']!
+      assert.equal(receiver?.name, 'host1')
+      bench.cutPower('host1')
+      assertMentions(await deploy({ backup: '1h' }, site(2), 1), 'ROLLCALL_REQUIRE_BACKUP=0')
+      assert.equal(bench.stateOf('db'), 'db:1 running')
+      await bench.expect('abandon --yes host1')
+      await deploy({ backup: '1h' }, site(2))
+      assert.equal(bench.stateOf('db'), 'db:2 running')
     })
 
     it('lets up update the other services while the host with the data is down', async () => {
