@@ -1,5 +1,6 @@
 /** What real releases of Compose make of the lines that a refused public port comes with. No test connects to the hosts' addresses. */
 import assert from 'node:assert/strict'
+import { networksMeta } from 'registry/spanning-networks'
 import { plan } from '../../deploy/src/cli/commands/plan.ts'
 import { put } from '../file-site.ts'
 import { ProjectBench } from '../project-bench.ts'
@@ -12,6 +13,7 @@ const services: Record<string, string[]> = {
   ],
   'a following database': ['image: app', 'ports: ["5432:5432"]', 'labels: [rollcall.publish=5432]'],
   "a database in the host's network": ['image: redis', 'network_mode: host'],
+  'a site': ['image: app', 'ports: ["8080:80", "2222:2222"]', 'labels: [traefik.enable=true]'],
   'a DNS server': ['image: app', 'ports: ["53:53", "53:53/udp"]', 'labels: { rollcall.publish: "53, 53/udp" }'],
 }
 
@@ -26,9 +28,14 @@ for (const release of composeReleases)
   describe(`the advice about a public port, with Compose ${release}`, () => {
     useComposeFolder(release)
     let bench: ProjectBench
-    beforeEach(() => {
+    beforeEach(async () => {
       bench = new ProjectBench()
       bench.addresses = { host1: '203.0.113.10', host2: '203.0.113.11', host3: '203.0.113.12' }
+      const lists = { nameservers: [], ranges: [], projects: [], parts: [], routed: [], claims: [], forwarded: [] }
+      const Meta = networksMeta({ ...lists, mtu: 1420, forwardsPorts: true })
+      const Service = { ID: 'rollcall-network-0', Service: 'rollcall-network', Meta }
+      for (const Node of Object.keys(bench.addresses))
+        await bench.agent.json('/v1/catalog/register', 'PUT', JSON.stringify({ Node, Address: '10.0.0.1', Service }))
     })
     afterEach(() => bench.close())
 

@@ -54,6 +54,7 @@ describe('the public ports of a host', () => {
     assert.deepEqual(await kindsOf({ port: 5432, address: '' }), ['public-database'])
     assert.deepEqual(await kindsOf({ port: 5432, address: '' }, '192.168.1.10'), [])
     assert.deepEqual(await kindsOf({ port: 5432 }), [])
+    assert.deepEqual(await kindsOf({ port: 9200, address: '', image: 'owncloud/ocis:7' }), [])
     for (const address of ['0.0.0.0', '10.210.1.1', '203.0.113.10'])
       assert.deepEqual(await kindsOf({ port: 5432, address }), [], address)
   })

@@ -29,6 +29,9 @@ const databases: readonly Database[] = [
   { image: /^clickhouse(-server)?$/, ports: [], imagePort: 8123 },
 ]
 
+/** These web applications use the port of Elasticsearch. */
+const lookalikeImage = /^(ocis|opencloud)(-rolling)?$/
+
 /** The command binds the server to loopback, or runs a client from the server's image. */
 const localCommand = /\b(127\.0\.0\.1|localhost|psql|pg_dump(all)?|(mysql|mariadb-|mongo)dump|mongosh|\w+-cli)\b/
 
@@ -39,7 +42,8 @@ const databaseIn = (image: string): Database | undefined =>
   databases.find((each) => each.image.test(programNameOf(image)))
 
 export const isDatabasePort = (image: string, containerPort: number): boolean =>
-  databaseIn(image) !== undefined || databases.some(({ ports }) => ports.includes(containerPort))
+  databaseIn(image) !== undefined ||
+  (!lookalikeImage.test(programNameOf(image)) && databases.some(({ ports }) => ports.includes(containerPort)))
 
 /** In the host's network, only the image tells of a database, which is assumed to listen on its default port. */
 export function defaultDatabasePort(image: string, command: string): number | undefined {
