@@ -133,6 +133,7 @@ export const testRows: readonly TestRow[] = [
     'deploy',
     20,
   ],
+  ['compose/test/slow/site-pairs', 'ci', 'deploy', 15],
   ['registrator/test/{entry-hooks,names,traefik}', 'ci', 'registrator'],
   ['test/released/stored-data', 'ci', 'released', 120],
   ['test/packages/release', 'ci', 'packages'],

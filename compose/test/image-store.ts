@@ -18,6 +18,11 @@ export const builtId = (source: string): string => `sha256:${hash('sha256', `bui
 /** The ports that a published image exposes. Other images expose none. */
 const exposedPorts: Record<string, object> = { 'gitea:1': { '22/tcp': {}, '3000/tcp': {} } }
 
+/** The labels of a published image. The containers of the double do not inherit them. */
+const imageLabels: Record<string, object> = {
+  'site:1': { 'traefik.http.routers.web.rule': 'Host(`shop.example.com`)' },
+}
+
 const missing: Reply = [404, { message: 'No such image' }]
 const progress = (stream: string): Reply => [200, streamOf(`${JSON.stringify({ stream })}\n`)]
 
@@ -55,7 +60,8 @@ export class ImageStore {
     const image = this.find(name)
     if (image === undefined) return missing
     if (action === 'tag') return [201, this.#tag(image, `${query.get('repo')}:${query.get('tag')}`)]
-    const Config = { ExposedPorts: exposedPorts[publishedNames.get(image.Id) ?? ''] }
+    const published = publishedNames.get(image.Id) ?? ''
+    const Config = { ExposedPorts: exposedPorts[published], Labels: imageLabels[published] }
     if (action) return [200, { ...image, Architecture: 'amd64', Size: 1, RootFS: { Layers: [image.Id] }, Config }]
     const remainingTags = image.RepoTags.filter((tag) => tag !== name && name !== image.Id)
     if (remainingTags.length > 0) image.RepoTags = remainingTags

@@ -224,6 +224,7 @@ function addServices(examined: Examined, namesOf: PortNames, context: ServicesCo
       }
       ids.add(id)
       firstId ??= id
+      if (name.isRenamed) warn(`${name.rule}, so the service is ${name.text}; set ${rules.prefix}NAME to another name`)
       if (!/^[\w-]{1,63}$/.test(name.text)) {
         warn(
           `"${name.text}" is not a valid DNS name; set ${rules.prefix}NAME to a name that contains only letters, digits and dashes`,

@@ -61,6 +61,13 @@ export function namedPorts(container: Configured, prefix: string): ExposedPort[]
   )
 }
 
+/** The values that a setting has for any port. @param key in lower case */
+export function valuesOfSetting(container: Configured, key: string): string[] {
+  const settings = settingsOf(container, servicePrefix).filter((setting) => setting.key === key)
+  const byPorts = new Map(settings.map(({ from, to, protocol, value }) => [`${from}-${to}/${protocol}`, value]))
+  return [...byPorts.values()].filter((value) => value !== '')
+}
+
 /** Later settings override earlier ones. Labels are sorted, as engines list them in any order. */
 function settingsOf({ env, labels }: Configured, prefix: string): Setting[] {
   const settingOf = (written: string, value: string, isVariable: boolean): Setting => {

@@ -36,6 +36,24 @@ describe('names by project', () => {
     assert.deepEqual(namesOf(containers), ['shop-db:5432', 'shop-db-staging:5432', 'shop-db-pr-7:5432'])
   })
 
+  it("are never the names of Rollcall's own services", () => {
+    const containers = [
+      container('rollcall/entry', 'nginx', '80'),
+      container('shop/web', 'nginx', '80', { labels: { SERVICE_NAME: 'Consul' } }),
+    ]
+    const { services, warnings } = desiredServices(containers, projectRules)
+    assert.deepEqual(
+      services.map(({ Name }) => Name.replace(/[0-9a-f]{6}$/, 'HASH')),
+      ['rollcall-entry-HASH', 'Consul-HASH'],
+    )
+    assert.equal(warnings.filter((warning) => warning.includes('reserved')).length, 2)
+  })
+
+  it('have a tag if the project shares them', () => {
+    const shared = container('shop/web', 'nginx', '80', { labels: { 'rollcall.share-names': 'True' } })
+    assert.deepEqual(desiredServices([shared], projectRules).services[0]?.Tags, ['rollcall.share-names=true'])
+  })
+
   it('lead to the main port, however many there are', () => {
     const mains = {
       '22 3000': 3000,

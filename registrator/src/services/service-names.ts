@@ -8,6 +8,7 @@
 import { crc32 } from 'node:zlib'
 import { applicationDigest, isComposeApplication } from 'registry/application-digest'
 import type { NamingScheme } from 'registry/container-marks'
+import { isReservedName } from 'registry/reserved-names'
 import { composeServiceOf } from '../docker/compose-labels.ts'
 import type { Container } from '../docker/container.ts'
 import { mainPort, portRanges, rangeReason } from './known-ports.ts'
@@ -43,6 +44,8 @@ export interface ServiceName {
   rule: string
   /** Under `both`: the name that was added to the former one. */
   isAdded: boolean
+  /** The container has asked for a reserved name. */
+  isRenamed?: true
   /** Values for the marks of the same names in `registry/container-marks`. */
   marks: { application?: string; takenName?: string; newName?: string }
 }
@@ -80,7 +83,12 @@ export function serviceNames(candidates: readonly Candidate[], rules: NamingRule
   const byProject = (claimant: Claimant, port: ServicePort) =>
     namesByProject(claimant, port, apart.has(claimant), rules)
   const result = (namesOf: (claimant: Claimant, port: ServicePort) => ServiceName[] | string) =>
-    new Map(claimants.map((claimant) => [claimant.container.id, (port: ServicePort) => namesOf(claimant, port)]))
+    new Map(
+      claimants.map((claimant) => [
+        claimant.container.id,
+        (port: ServicePort) => unreserved(claimant, namesOf(claimant, port)),
+      ]),
+    )
   if (rules.naming === 'project') return result(byProject)
 
   const byImage = (claimant: Claimant, port: ServicePort): ServiceName[] => {
@@ -108,6 +116,16 @@ export function serviceNames(candidates: readonly Candidate[], rules: NamingRule
 }
 
 const listOf = (names: ServiceName[] | string) => (typeof names === 'string' ? [] : names)
+
+/** A container with the name of a service of Rollcall would get the requests of agents, or pass for an entry host. */
+function unreserved({ application }: Claimant, names: ServiceName[] | string): ServiceName[] | string {
+  if (typeof names === 'string') return names
+  return names.map((name) => {
+    if (!isReservedName(name.text)) return name
+    const rule = `the name ${name.text} is reserved for Rollcall`
+    return { ...name, text: `${name.text}-${shortHash(application)}`, rule, isRenamed: true }
+  })
+}
 
 function claimantOf(candidate: Candidate, { prefix }: NamingRules): Claimant {
   const { container, ports, lentPorts } = candidate

@@ -11,6 +11,7 @@ import { requestedMounts, requestedProject, sharedContainers } from 'rollcall-co
 import { generatedHostnameOf, hostnameToKeep, keepHostname } from '../model/hostnames.ts'
 import { createOn } from '../operations/create-container.ts'
 import { safetyObstacles } from '../operations/guards/obstacles.ts'
+import { siteConflictObstacles } from '../operations/guards/site-conflicts.ts'
 import { addLogRotation } from '../operations/log-rotation.ts'
 import type { Deployment } from '../operations/projects/deployment.ts'
 import { sharedDataWarnings } from '../operations/projects/mode-warnings.ts'
@@ -79,18 +80,15 @@ async function create(
     if (isKept) return { Id: predecessor.Id, Warnings: ['is unchanged, and keeps running'] }
   }
   await requireCompanions(context, host, service, request)
-  const obstacles = await safetyObstacles(context, deployment.state, {
-    model: { ...read, ...model },
-    hosts: { [service]: [host.name] },
-    request,
-  })
-  if (obstacles.length > 0) throw new Refusal(obstacles.join('\n'))
+  const plan = { model: { ...read, ...model }, hosts: { [service]: [host.name] }, request }
+  refuseAny(await safetyObstacles(context, deployment, plan))
   await deployment.revisions.storeFirst()
   if (!isOneOff) await deployment.backups.updates.beforeChange(read)
   const { Image: imageName } = request
-  const imageId = await provideImages(context, deployment, host, path, request)
+  const image = await provideImages(context, deployment, host, path, request)
+  if (image.labels) refuseAny(await siteConflictObstacles(context, deployment, plan, image.labels))
   if (!isOneOff) serviceRecordIn(deployment.state.record, service).replicas[number] = host.name
-  if (!isOneOff) await deployment.history.attempt(service, imageName, imageId, host.name)
+  if (!isOneOff) await deployment.history.attempt(service, imageName, image.id, host.name)
   if (!isOneOff) deployment.revisions.noteCreation(service, read)
   if (isJobTemplate(request.Labels)) deployment.jobContainers.noteCreation(service)
   if (!isOneOff && read) await deployment.backups.noteModel(service, read)
@@ -129,6 +127,10 @@ async function create(
   if (rollout === undefined && predecessor?.State === 'running' && (await wantsRolling()))
     created.Warnings = [...(created.Warnings ?? []), 'Only "docker rollcall compose up -d" updates without downtime']
   return created
+}
+
+function refuseAny(obstacles: readonly string[]): void {
+  if (obstacles.length > 0) throw new Refusal(obstacles.join('\n'))
 }
 
 /** Without an announced command, nothing tells that Compose has succeeded, so a new container counts as deployed. */
@@ -176,14 +178,14 @@ async function adoptHook(
 /** A provision lists the containers of all hosts, so replicas share the result. */
 const imageProvisions = new WeakMap<Deployment, Map<string, Promise<ProvidedImage>>>()
 
-/** Returns the ID of the container's own image. */
+/** Returns the container's own image. */
 function provideImages(
   { images, deployments: { announcement } }: ProxyContext,
   deployment: Deployment,
   host: Host,
   path: string,
   request: ContainerRequest,
-): Promise<string> {
+): Promise<ProvidedImage> {
   const platform = new URLSearchParams(splitPath(path).query).get('platform') ?? ''
   const project = deployment.state.name
   const provisions = imageProvisions.getOrInsert(deployment, new Map())

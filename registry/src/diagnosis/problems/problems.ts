@@ -6,6 +6,7 @@ import { openCluster } from './access-problems.ts'
 import { backupProblems } from './backup-problems.ts'
 import { certificateProblems } from './certificate-problems.ts'
 import { buildProblems, leaderProblems, serverProblems, voteProblems } from './cluster-problems.ts'
+import { conflictProblems } from './conflict-problems.ts'
 import { containerProblems } from './container-problems.ts'
 import { diskProblems, slowDisks } from './disk-problems.ts'
 import { dockerHostProblems } from './docker-host-problems.ts'
@@ -58,6 +59,7 @@ export function clusterProblems(state: ClusterState, times: ChangeTimes, now: nu
     ...registrationProblems(state),
     ...loginProblems(state),
     ...projectProblems(state),
+    ...conflictProblems(state),
     ...services,
     ...registrators,
     ...failoverProblems(state, now),

@@ -23,6 +23,7 @@ import { safetyObstacles } from '../../operations/guards/obstacles.ts'
 import { type ModeChange, modeChanges } from '../../operations/projects/mode-changes.ts'
 import { postponedModeWarnings, sharedDataWarnings } from '../../operations/projects/mode-warnings.ts'
 import { pendingSteps } from '../../operations/projects/pending-work.ts'
+import { ProjectClaims } from '../../operations/projects/project-claims.ts'
 import { ProjectPlanner } from '../../operations/projects/project-planner.ts'
 import type { ProjectState } from '../../operations/projects/project-state.ts'
 import { observeProject } from '../../operations/projects/project-state.ts'
@@ -151,7 +152,11 @@ export async function previewProject(resources: Resources, local: LocalProject):
     ...dataSettingsOf(local.project, local.directory).faults,
     ...(await backupObstacles(resources, recovery, local, selected(services))),
     ...obstaclesIn(standbys),
-    ...(await safetyObstacles(resources, state, { model: local, hosts })),
+    ...(await safetyObstacles(
+      resources,
+      { state, claims: new ProjectClaims(resources, state) },
+      { model: local, hosts },
+    )),
     ...conflicts
       .filter((conflict) => conflict.services.some((name) => local.services.includes(name)))
       .map(({ message }) => message),

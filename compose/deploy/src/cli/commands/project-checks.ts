@@ -77,7 +77,7 @@ async function checkedPlacement(
   const standbys = await plannedStandbys(context, recovery, deployment, local, names, placed)
   obstacles.push(...(await backupObstacles(context, recovery, local, selected)), ...obstaclesIn(standbys))
   const plan = { model: local, hosts: hostsOf(placed, names) }
-  obstacles.push(...(await safetyObstacles(context, state, plan)))
+  obstacles.push(...(await safetyObstacles(context, deployment, plan)))
   for (const [service, { host }] of Object.entries(selected))
     if (
       hasSchedule(local.project.services[service]?.labels) &&

@@ -11,7 +11,7 @@ export const serviceLabels: readonly string[] = [
   'rollcall.interchangeable',
   'rollcall.publish',
   'rollcall.public',
-  'rollcall.share-sites',
+  'rollcall.share-names',
   'rollcall.job',
   'rollcall.schedule',
   'rollcall.schedule.timezone',

@@ -3,20 +3,20 @@
  * that has always had a fault keeps deploying. A guard sends no request unless the command adds something.
  */
 import type { Resources } from '../../resources/resources.ts'
-import type { ProjectState } from '../projects/project-state.ts'
 import type { CreationPlan } from './creation-plan.ts'
 import { loweredProtectionObstacles } from './lowered-protection.ts'
 import { publicPortObstacles } from './public-ports.ts'
 import { rejectedLabelObstacles } from './rejected-labels.ts'
-import { siteConflictObstacles } from './site-conflicts.ts'
+import { type ClaimingProject, siteConflictObstacles } from './site-conflicts.ts'
 
-const guards = [rejectedLabelObstacles, siteConflictObstacles, publicPortObstacles, loweredProtectionObstacles]
+const guards = [rejectedLabelObstacles, publicPortObstacles, loweredProtectionObstacles]
 
-/** Changes nothing. */
+/** Changes nothing, but reserves the new sites and names of a locked project. */
 export async function safetyObstacles(
   resources: Resources,
-  state: ProjectState,
+  project: ClaimingProject,
   plan: CreationPlan,
 ): Promise<string[]> {
-  return (await Promise.all(guards.map((guard) => guard(resources, state, plan)))).flat()
+  const results = guards.map((guard) => guard(resources, project.state, plan))
+  return (await Promise.all([...results, siteConflictObstacles(resources, project, plan)])).flat()
 }

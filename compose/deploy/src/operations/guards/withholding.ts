@@ -3,6 +3,7 @@ import type { Host } from 'rollcall-core/engine/hosts'
 import type { ContainerRequest } from 'rollcall-core/model/docker-shapes'
 import type { Resources } from '../../resources/resources.ts'
 import type { LockedProject } from '../projects/locked-project.ts'
+import { withholdSites } from './site-conflicts.ts'
 import { withholdPublicPorts } from './withheld-ports.ts'
 
 /** Edits the request, and warns of each change. */
@@ -12,7 +13,10 @@ export async function withholdExposure(
   host: Host,
   request: ContainerRequest,
 ): Promise<void> {
-  const warnings = await withholdPublicPorts(resources, deployment.state, host, request)
+  const warnings = [
+    ...(await withholdPublicPorts(resources, deployment.state, host, request)),
+    ...(await withholdSites(deployment, host, request)),
+  ]
   for (const warning of warnings) deployment.warn(warning)
   // The container differs from its Compose file, so the next `up` must recreate the container.
   if (warnings.length > 0) request.Labels['com.docker.compose.config-hash'] = 'withheld'

@@ -23,6 +23,7 @@ import { RevisionFiles } from '../../resources/revisions/revision-files.ts'
 import type { ProjectLock } from '../../store/project-lock.ts'
 import { Adoptions } from './adoptions.ts'
 import { History } from './history.ts'
+import { ProjectClaims } from './project-claims.ts'
 import { type ProjectModel, ProjectPlanner } from './project-planner.ts'
 import { type ProjectState, refreshProject } from './project-state.ts'
 
@@ -31,6 +32,7 @@ export class LockedProject {
   readonly planner: ProjectPlanner
   readonly history: History
   readonly adoptions: Adoptions
+  readonly claims: ProjectClaims
   /** Like `recovery`, keeps one helper container on each host that it uses. */
   readonly revisionFiles: RevisionFiles
   readonly recovery: RecoveryHosts
@@ -51,6 +53,7 @@ export class LockedProject {
     this.planner = new ProjectPlanner(resources, state)
     this.history = new History(resources, state)
     this.adoptions = new Adoptions(resources, state)
+    this.claims = new ProjectClaims(resources, state, lock?.session)
     this.revisionFiles = new RevisionFiles(resources, state.name, (host) =>
       resources.openDisk(host, `rollcall-revisions-${state.name}`),
     )

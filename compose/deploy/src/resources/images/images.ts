@@ -1,6 +1,7 @@
 /** Images as one cluster-wide resource. docs/reference/images.md has the rules. */
 
 import type { Host } from 'rollcall-core/engine/hosts'
+import type { Labels } from 'rollcall-core/model/docker-shapes'
 import { PluginError, Refusal } from 'rollcall-core/model/errors'
 import { union } from 'rollcall-core/model/lists'
 import type { KeptImage } from 'rollcall-core/model/revision'
@@ -42,6 +43,8 @@ export interface ProvidedImage {
   /** The ID on the first host that has the version. */
   id: string
   version: Version
+  /** The labels that each container inherits. */
+  labels?: Labels | null | undefined
 }
 
 export class Images {
@@ -203,7 +206,7 @@ export class Images {
     platform: string,
   ): Promise<ProvidedImage> {
     const { value: first } = sources[0] as HostImage
-    const named = (name: string): ProvidedImage => ({ name, id: first.Id, version })
+    const named = (name: string): ProvidedImage => ({ name, id: first.Id, version, labels: first.Config?.Labels })
     const fitting = sources.filter(({ value }) => architecturesIn(value).includes(platform.split('/')[1] ?? ''))
     const usable = fitting.length > 0 ? fitting : sources
     const previous = facts.tagged.find((image) => image.host === host)

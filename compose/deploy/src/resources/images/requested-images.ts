@@ -5,13 +5,13 @@ import { type ImageNote, imagesLabel } from './image-uses.ts'
 import type { ProvidedImage } from './images.ts'
 
 /**
- * Points the request at the provided images, and notes their versions in a label. Returns the ID of the container's own image.
+ * Points the request at the provided images, and notes their versions in a label. Returns the container's own image.
  * @param provide gets the path of an image volume, or '' for the container's own image
  */
 export async function redirectImages(
   request: ContainerRequest,
   provide: (name: string, target: string) => Promise<[nameInProject: string, ProvidedImage]>,
-): Promise<string> {
+): Promise<ProvidedImage> {
   const notes: ImageNote[] = []
   const provideAndNote = async (requested: string, target: string): Promise<ProvidedImage> => {
     const [name, image] = await provide(requested, target)
@@ -25,5 +25,5 @@ export async function redirectImages(
       mount.Source = (await provideAndNote(mount.Source, posix.resolve('/', mount.Target))).name
   }
   request.Labels[imagesLabel] = JSON.stringify(notes)
-  return own.id
+  return own
 }
