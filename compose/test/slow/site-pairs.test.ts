@@ -26,33 +26,31 @@ const loopback = '127.0.0.1'
 const seeds = process.env.SEEDS?.split(',').map(Number) ?? Array.from({ length: byEffort(8, 100) }, (_, at) => at + 1)
 
 function randomLabels(random: Random, project: string): Labels {
-  const name = () => random.pick(['web', 'app', project])
+  const pick = <T>(items: T[]): T => random.pick(items)!
+  const name = () => pick(['web', 'app', project])
   const alternative = () => {
-    const host = random.pick([
+    const host = pick([
       'Host(`a.test`)',
       'Host(`a.test`)',
       'Host(`b.test`)',
       'Host(`c.test`)',
       'HostRegexp(`^[ab]\\.test$`)',
     ])
-    return host + random.pick(['', '', ' && PathPrefix(`/api`)', ' && PathPrefix(`/api/v2`)'])
+    return host + pick(['', '', ' && PathPrefix(`/api`)', ' && PathPrefix(`/api/v2`)'])
   }
   const router = `traefik.http.routers.${name()}`
   const labels: Labels = { 'traefik.enable': 'true' }
-  labels[`${router}.rule`] = Array.from({ length: random.pick([1, 1, 2]) }, alternative).join(' || ')
-  if (random.chance(0.2)) labels[`${router}.priority`] = random.pick(['2', '1000'])
+  labels[`${router}.rule`] = Array.from({ length: pick([1, 1, 2]) }, alternative).join(' || ')
+  if (random.chance(0.2)) labels[`${router}.priority`] = pick(['2', '1000'])
   if (random.chance(0.7)) {
     const service = name()
     labels[`traefik.http.services.${service}.loadbalancer.server.port`] = '80'
-    if (random.chance(0.5)) labels[`${router}.service`] = service + random.pick(['', '@docker'])
+    if (random.chance(0.5)) labels[`${router}.service`] = service + pick(['', '@docker'])
   }
   if (random.chance(0.5)) {
     const middleware = name()
-    labels[`traefik.http.middlewares.${middleware}.headers.customresponseheaders.X-Mark`] = random.pick([
-      project,
-      'both',
-    ])
-    labels[`${router}.middlewares`] = middleware + random.pick(['', '@docker'])
+    labels[`traefik.http.middlewares.${middleware}.headers.customresponseheaders.X-Mark`] = pick([project, 'both'])
+    labels[`${router}.middlewares`] = middleware + pick(['', '@docker'])
   }
   return labels
 }

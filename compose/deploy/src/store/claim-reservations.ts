@@ -15,7 +15,7 @@ import { repeatingOnce } from './records.ts'
 const folder = `${prefix}claims/`
 const schema = z.object({ project: z.string(), claims: z.array(z.object({ kind: z.string(), name: z.string() })) })
 
-export interface Reservation {
+interface Reservation {
   project: string
   claims: Claim[]
 }

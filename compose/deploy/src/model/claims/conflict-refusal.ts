@@ -8,7 +8,7 @@ import { isOwnLabel } from '../settings/known-labels.ts'
 import { type ClaimConflict, type ContainerSettings, chosenNamesOf, type ForeignClaim } from './container-claims.ts'
 import { hasTakenName, hostLabel, proposedLabels } from './separated-labels.ts'
 
-export interface RefusedService {
+interface RefusedService {
   project: string
   service: string
   /** Without the labels of the image. */

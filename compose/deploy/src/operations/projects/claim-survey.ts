@@ -12,7 +12,7 @@ import { inRegistry } from 'rollcall-core/store/in-registry'
 import type { Resources } from '../../resources/resources.ts'
 
 /** `project` is '' outside of all projects. */
-export type HeldClaim = Claim & { project: string; holder: string }
+type HeldClaim = Claim & { project: string; holder: string }
 
 interface Holder {
   project: string

@@ -10,7 +10,7 @@ import { earlierReservations, reserveClaims, withdrawReservation } from '../../s
 import { surveyClaims } from './claim-survey.ts'
 import { containersOf, type ProjectState } from './project-state.ts'
 
-export interface ClaimDecision {
+interface ClaimDecision {
   /** The conflicts that the claims would add. */
   conflicts: ClaimConflict[]
   /** Empty if no claim is new. */
