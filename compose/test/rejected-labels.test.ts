@@ -5,6 +5,7 @@ import { assertMentions } from '../../test/mentions.ts'
 import { matchSnapshot } from '../../test/snapshot.ts'
 import { withRouterReason } from '../deploy/src/cli/sites/router-reasons.ts'
 import { labelFaults, labelFaultText } from '../deploy/src/model/sites/label-faults.ts'
+import { rejectedLabelObstacles } from '../deploy/src/operations/guards/rejected-labels.ts'
 import {
   correctableCases,
   faultlessCases,
@@ -118,6 +119,34 @@ describe('an up with labels that Traefik would reject', function () {
   it('continues if the project brings its own Traefik', async () => {
     startTraefik()
     await bench.apply({ web: { labels }, traefik: {} })
+  })
+})
+
+describe('one new container with labels that Traefik would reject', () => {
+  const Labels = shopLabels('routers.shop.entrypoints=https')
+  const proxy = { Names: [`/${proxyContainer}`], Image: 'traefik:v3', Command: traefikCommand(), Labels: {} }
+
+  function obstaclesWith(state: object, ...others: object[]): Promise<string[]> {
+    const otherContainers = [proxy, ...others].map((value) => ({ value }))
+    const observed = { containers: [], record: { containers: [] }, unobservedHosts: [], otherContainers, ...state }
+    const project = { name: 'shop', services: { web: {} }, networks: { edge: { name: 'edge' } } }
+    const plan = { model: { project }, hosts: { web: ['host1'] }, request: { Labels } }
+    return rejectedLabelObstacles({} as never, observed as never, plan as never)
+  }
+
+  it("is refused for the labels of the client's request", async () =>
+    assertMentions((await obstaclesWith({})).join(), 'entrypoints: websecure'))
+
+  it('is accepted while a container of the service is on an unreachable host', async () => {
+    const identity = { 'com.docker.compose.project': 'shop', 'com.docker.compose.service': 'web' }
+    const record = { containers: [{ host: 'host2', Labels: identity }] }
+    assert.deepEqual(await obstaclesWith({ record, unobservedHosts: ['host2'] }), [])
+  })
+
+  it("is accepted only if another project's Traefik may serve the container", async () => {
+    const traefik = { Names: ['/edge'], Image: 'traefik:v2.11', State: 'running', Command: '--providers.docker' }
+    assert.equal((await obstaclesWith({}, traefik)).length, 1)
+    assert.deepEqual(await obstaclesWith({}, { ...traefik, NetworkSettings: { Networks: { edge: {} } } }), [])
   })
 })
 

@@ -15,6 +15,8 @@ import {
 import { traefikTags } from '../src/services/traefik-labels.ts'
 import { LoopbackEntry, loopback } from './loopback-entry.ts'
 
+const refusedCases = [...correctableCases, ...uncorrectableCases]
+
 describe('a real Traefik', () => {
   const entry = new LoopbackEntry()
   let Port: number
@@ -43,8 +45,14 @@ describe('a real Traefik', () => {
     return found
   }
 
-  it('serves no site whose labels are refused', async () =>
-    assert.deepEqual(await served('refused', [...correctableCases, ...uncorrectableCases]), []))
+  it('serves no site whose labels are refused', async () => assert.deepEqual(await served('refused', refusedCases), []))
+
+  it('makes the sidecar report each of those routers', async () => {
+    const reported = (await entry.rejectedRouters()).map(({ subject }) => subject)
+    const unreported = refusedCases.filter((_, at) => !reported.includes(`refused${at}`))
+    // The registrator gives Traefik no router that lacks its service.
+    assert.deepEqual(unreported, [correctableCases.at(-1)])
+  })
 
   it('serves each site whose labels were corrected', async () =>
     assert.deepEqual(
@@ -58,5 +66,11 @@ describe('a real Traefik', () => {
     assert.deepEqual(
       await served('accepted', faultlessCases),
       faultlessCases.map(({ labels }) => labels),
+    ))
+
+  it('makes the sidecar report no router of a site that is served', async () =>
+    assert.deepEqual(
+      (await entry.rejectedRouters()).filter(({ subject = '' }) => !subject.startsWith('refused')),
+      [],
     ))
 })

@@ -105,7 +105,7 @@ export class LoopbackEntry {
   }
 
   rejectedRouters(): Promise<Condition[]> {
-    const api = { host: loopback, port: this.ports.http, basePath: apiPath, resolvers: ['letsencrypt'] }
+    const api = { host: loopback, port: this.ports.http, basePath: apiPath, resolvers: ['letsencrypt'], hasHttps: true }
     return rejectedRouters(this.client, api)
   }
 

@@ -21,7 +21,7 @@ interface ProxySettings {
   /** The path of the entry hook. */
   hook: string | undefined
   /** Undefined if the sidecar cannot use Traefik's API. */
-  api: Omit<TraefikApi, keyof ProxyAddress> | undefined
+  api: Pick<TraefikApi, 'basePath' | 'resolvers'> | undefined
 }
 
 const ownProxy: ProxyAddress = { host: proxyContainer, port: 80 }
@@ -78,7 +78,7 @@ class ProxyCompanion {
 
   run(): Promise<unknown> {
     const context = this.#context
-    const { hook, api } = this.#settings
+    const { hook, api, hasHttps } = this.#settings
     const indexes = { proxies: 0, role: 0 }
     return Promise.all([
       repeat(context, 'report to the agent', async () => {
@@ -99,7 +99,7 @@ class ProxyCompanion {
         return 0
       }),
       repeat(context, 'check the sites', () => this.#checkSites()),
-      api && repeat(context, 'check the routers', () => this.#checkRouters({ ...ownProxy, ...api })),
+      api && repeat(context, 'check the routers', () => this.#checkRouters({ ...ownProxy, ...api, hasHttps })),
       hook &&
         repeat(context, 'choose the host that runs the entry hook', async () => {
           indexes.role = await this.#followRole(hook, indexes.role)

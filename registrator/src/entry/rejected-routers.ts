@@ -6,10 +6,17 @@
  */
 import { json } from 'node:stream/consumers'
 import type { Client } from 'registry/client'
-import { blockingRouterPrefix, entryNotices, routerFacts, siteCheckKey } from 'registry/entry-point'
+import {
+  blockingRouterPrefix,
+  entryNotices,
+  redirectionPriority,
+  routerFacts,
+  siteCheckKey,
+} from 'registry/entry-point'
 import type { Millis } from 'registry/model'
 import type { Condition } from 'registry/notice-debouncer'
 import { labelsOfTags, traefikElements } from 'registry/traefik-labels'
+import { ruleFault } from 'registry/traefik-rule-faults'
 import { typedTruth } from 'registry/typed-values'
 import { type ProxyAddress, proxySite, requestProxy } from './proxy-request.ts'
 import { isReady, routedServices } from './routed-services.ts'
@@ -19,17 +26,24 @@ export interface TraefikApi extends ProxyAddress {
   basePath: string
   /** The names of Traefik's certificate resolvers. The API does not show that a router names another resolver. */
   resolvers: readonly string[]
+  hasHttps: boolean
 }
 
 /** A router in the response to `/api/rawdata`. */
 interface LoadedRouter {
   rule?: string
+  ruleSyntax?: string
+  priority?: number
+  service?: string
+  middlewares?: string[]
   status: 'enabled' | 'warning' | 'disabled'
   error?: string[]
   /** The router's entry points that exist. */
   using?: string[]
   tls?: { certResolver?: string }
 }
+
+type Fault = Pick<Condition, 'reason' | 'facts'>
 
 const responseTimeout: Millis = 5_000
 /** Traefik loads a new router within a second, but a middleware's container may start a little later than the site. */
@@ -40,7 +54,7 @@ export async function rejectedRouters(client: Client, api: TraefikApi): Promise<
   const declared = await declaredRouters(client)
   const loaded = await loadedRouters(api)
   return [...declared].flatMap(([router, service]) => {
-    const fault = faultOf(loaded.get(router), [...loaded.values()], api.resolvers)
+    const fault = faultOf(loaded.get(router), [...loaded.values()], api)
     return fault ? { kind: entryNotices.router, subject: router, service, gracePeriod, ...fault } : []
   })
 }
@@ -75,21 +89,28 @@ async function loadedRouters(api: TraefikApi): Promise<Map<string, LoadedRouter>
   return loaded
 }
 
-function faultOf(
-  router: LoadedRouter | undefined,
-  all: readonly LoadedRouter[],
-  resolvers: readonly string[],
-): Pick<Condition, 'reason' | 'facts'> | undefined {
+/** Many files have one router for HTTP and one for HTTPS. A cluster needs only one of the two, so the other router has no fault. */
+function faultOf(router: LoadedRouter | undefined, all: readonly LoadedRouter[], api: TraefikApi): Fault | undefined {
   if (router === undefined) return { facts: { [routerFacts.isDropped]: 'yes' } }
-  // With HTTPS, the entry point `web` only redirects.
-  const visited = resolvers.length > 0 ? 'websecure' : 'web'
-  const serves = ({ status, using }: LoadedRouter): boolean => status !== 'disabled' && !!using?.includes(visited)
-  if (!serves(router) && router.error !== undefined) {
-    // Many files have one router for HTTP and one for HTTPS, and a cluster needs only one of the two.
-    const isNeedless = !router.using?.includes(visited) && all.some((each) => each.rule === router.rule && serves(each))
-    return isNeedless ? undefined : { reason: router.error[0] ?? '' }
-  }
+  const { rule = '', status, error: [reason] = [] } = router
+  const isReached = isReachable(router, api)
+  const working = all.filter((each) => each.status !== 'disabled' && isReachable(each, api))
+  if (!isReached && working.some((each) => each.rule === rule)) return undefined
+  const inRule = router.ruleSyntax === 'v2' ? undefined : ruleFault(rule)
+  const correction = inRule?.rule === undefined ? {} : { [routerFacts.correctRule]: inRule.rule }
+  if (reason !== undefined && (status === 'disabled' || !isReached)) return { reason, facts: correction }
+  if (inRule !== undefined) return { facts: { [routerFacts.ruleFault]: inRule.reason, ...correction } }
   const resolver = router.tls?.certResolver
-  if (!resolver || resolvers.includes(resolver)) return undefined
-  return { facts: { [routerFacts.unknownResolver]: resolver, [routerFacts.resolvers]: resolvers.join(', ') } }
+  if (resolver && !api.resolvers.includes(resolver))
+    return { facts: { [routerFacts.unknownResolver]: resolver, [routerFacts.resolvers]: api.resolvers.join(', ') } }
+  // Such a router may only repeat Traefik's redirection to HTTPS.
+  const mayRedirect = router.middlewares?.some((name) => !name.startsWith('rollcall-')) && router.tls === undefined
+  if (isReached || mayRedirect || working.some(({ service }) => service === router.service)) return undefined
+  return { facts: { [routerFacts.lackingScheme]: api.hasHttps ? 'http' : 'https' } }
+}
+
+/** The entry point `web` serves no TLS, and only redirects if Traefik serves HTTPS. */
+function isReachable({ using = [], tls, priority = 0 }: LoadedRouter, { hasHttps }: TraefikApi): boolean {
+  const servesPort80 = tls === undefined && (!hasHttps || priority > redirectionPriority)
+  return using.some((entryPoint) => entryPoint !== 'web' || servesPort80)
 }

@@ -46,6 +46,11 @@ export const entryNotices = {
 export const routerFacts = {
   /** `yes` if Traefik has dropped the router while reading the catalog. Only Traefik's log has the reason. */
   isDropped: 'dropped',
+  /** Completes "The rule …", for a rule that Traefik loads although the rule matches no request. */
+  ruleFault: 'ruleFault',
+  correctRule: 'correctRule',
+  /** `http` or `https`: the router is only for that scheme, which Traefik does not serve. */
+  lackingScheme: 'lackingScheme',
   unknownResolver: 'resolver',
   /** Traefik's certificate resolvers, separated by commas. */
   resolvers: 'resolvers',
@@ -53,6 +58,9 @@ export const routerFacts = {
 
 /** Begins the id of the problem about a router with the fact `isDropped`. The router and its service follow, after slashes. */
 export const droppedRouterProblem = 'dropped-router'
+
+/** The priority of Traefik's redirection to HTTPS. Also in `scripts/installer/join/traefik.ts`. */
+export const redirectionPriority = 2_000_000_000
 
 /** Begins the name of a router that answers while Traefik rejects the router with the rest of the name. */
 export const blockingRouterPrefix = 'rollcall-unavailable-'

@@ -45,6 +45,15 @@ describe('a router that Traefik rejects', () => {
   it('replaces the advice on DNS if its certificate resolver is unknown', () =>
     matchSnapshot(problemsWith(noCertificate, rejection({ facts: { resolver: 'le', resolvers: 'letsencrypt' } }))))
 
+  it('has the correct form of a label that Traefik loads without serving the site', () =>
+    matchSnapshot(
+      [
+        { ruleFault: 'has Host(`wiki.test:80`), which matches no request', correctRule: 'Host(`wiki.test`)' },
+        { lackingScheme: 'http' },
+        { lackingScheme: 'https' },
+      ].flatMap((facts) => problemsWith(rejection({ facts }))),
+    ))
+
   it("leads to Traefik's log if Traefik has dropped the router", () =>
     matchSnapshot(problemsWith(rejection({ facts: { dropped: 'yes' } }))))
 

@@ -56,7 +56,7 @@ function routerProblem(state: ClusterState, host: HostState, notice: Notice): Ro
       since,
       service,
       ...(projects.length > 0 && { affectedProjects: projects }),
-      title: `Traefik rejects the router ${router} of ${service}`,
+      title: `Traefik cannot use the router ${router} of ${service}`,
       detail: detailOf(state, notice),
       next: isDropped
         ? { address: hostAddress(host.node.name), label: 'View host', command: log, on: host.node.name }
@@ -81,19 +81,27 @@ const hasOwnTraefik = (state: ClusterState, project: string): boolean =>
     (each) => each.project === project && each.containers.some(({ image }) => isTraefikImage(image)),
   )
 
+const httpsAdvice = phrase`Remove the router's labels for TLS, or run ${code('docker rollcall init --https EMAIL USER@HOST...')}.`
+
 function detailOf(state: ClusterState, { subject: router, reason, facts }: Notice): Phrase {
+  const labelOf = (property: string, value: string) => code(`traefik.http.routers.${router}.${property}=${value}`)
   if (facts[routerFacts.isDropped])
     return 'Traefik drops all routers of a container that has an invalid label, and a router that two containers define differently.'
+  if (facts[routerFacts.lackingScheme] === 'http')
+    return phrase`The router has only the entry point web, which redirects to HTTPS. Set the label ${labelOf('entrypoints', 'websecure')}.`
+  if (facts[routerFacts.lackingScheme] === 'https')
+    return phrase`The router needs HTTPS, which Traefik does not serve. ${httpsAdvice}`
   const resolver = facts[routerFacts.unknownResolver]
   const [known] = facts[routerFacts.resolvers]?.split(', ') ?? []
   if (resolver !== undefined) {
-    const advice = known
-      ? phrase`Set the label ${code(`traefik.http.routers.${router}.tls.certresolver=${known}`)}.`
-      : phrase`Remove the router's labels for TLS, or run ${code('docker rollcall init --https EMAIL USER@HOST...')}.`
+    const advice = known ? phrase`Set the label ${labelOf('tls.certresolver', known)}.` : httpsAdvice
     return phrase`The router uses the nonexistent certificate resolver ${resolver}, so Traefik orders no certificate. ${advice}`
   }
+  const rule = facts[routerFacts.correctRule]
+  const advice = rule ? phrase`Set the label ${labelOf('rule', rule)}.` : 'Correct the labels, and deploy them.'
+  if (facts[routerFacts.ruleFault]) return phrase`The rule ${facts[routerFacts.ruleFault]}. ${advice}`
   const [, middleware] = /^middleware "(.+)@consulcatalog" does not exist/.exec(reason) ?? []
-  if (middleware === undefined) return `Traefik reports: ${reason}. Correct the labels, and deploy them.`
+  if (middleware === undefined) return phrase`Traefik reports: ${reason}. ${advice}`
   const definer = instancesOf(state).find((each) => defines(each, 'middlewares', middleware.toLowerCase()))
   return definer
     ? `Traefik reports: ${reason}. ${definer.service.name} defines that middleware, but has no ready container.`

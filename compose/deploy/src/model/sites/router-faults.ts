@@ -2,6 +2,7 @@
  * Finds the routers that name an entry point, a certificate resolver or a file that Rollcall's Traefik lacks, or that lack their service.
  * Many files have one router for HTTP and one for HTTPS. A cluster needs only one of the two, so the other router may name anything. Pure.
  */
+import { redirectionPriority } from 'registry/entry-point'
 import { settingOf, type TraefikElement } from 'registry/traefik-labels'
 import { listOf } from 'rollcall-core/model/lists'
 import type { LabelFault } from './label-faults.ts'
@@ -47,7 +48,7 @@ function isReachable(router: TraefikElement, { entryPoints, redirectsHttp }: Tra
   const named = listIn(router, 'entrypoints')
   const used = entryPoints.filter((name) => named.length === 0 || named.includes(name))
   if (router.protocol !== 'http') return used.length > 0
-  const outranksRedirection = Number(settingOf(router, 'priority')) > 2_000_000_000
+  const outranksRedirection = Number(settingOf(router, 'priority')) > redirectionPriority
   const servesPort80 = tlsKeysOf(router).length === 0 && (!redirectsHttp || outranksRedirection)
   return used.some((name) => name !== 'web' || servesPort80)
 }
