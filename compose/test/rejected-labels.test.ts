@@ -138,7 +138,12 @@ describe('one new container with labels that Traefik would reject', () => {
     assertMentions((await obstaclesWith({})).join(), 'entrypoints: websecure'))
 
   it('is accepted while a container of the service is on an unreachable host', async () => {
-    const identity = { 'com.docker.compose.project': 'shop', 'com.docker.compose.service': 'web' }
+    const identity = {
+      'com.docker.compose.project': 'shop',
+      'com.docker.compose.service': 'web',
+      'com.docker.compose.config-hash': 'a',
+      'com.docker.compose.oneoff': 'False',
+    }
     const record = { containers: [{ host: 'host2', Labels: identity }] }
     assert.deepEqual(await obstaclesWith({ record, unobservedHosts: ['host2'] }), [])
   })

@@ -96,7 +96,7 @@ function faultOf(router: LoadedRouter | undefined, all: readonly LoadedRouter[],
   const isReached = isReachable(router, api)
   const working = all.filter((each) => each.status !== 'disabled' && isReachable(each, api))
   if (!isReached && working.some((each) => each.rule === rule)) return undefined
-  const inRule = router.ruleSyntax === 'v2' ? undefined : ruleFault(rule)
+  const inRule = router.ruleSyntax === 'v2' ? undefined : ruleFault(rule.trim())
   const correction = inRule?.rule === undefined ? {} : { [routerFacts.correctRule]: inRule.rule }
   if (reason !== undefined && (status === 'disabled' || !isReached)) return { reason, facts: correction }
   if (inRule !== undefined) return { facts: { [routerFacts.ruleFault]: inRule.reason, ...correction } }
