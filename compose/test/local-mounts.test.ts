@@ -1,6 +1,9 @@
 /** Failover with mounts that are local, although they look like parts of the host or of another system. */
 import assert from 'node:assert/strict'
 import fs from 'node:fs'
+import { syncBuiltinESMExports } from 'node:module'
+import { mock } from 'node:test'
+import { dataUnit } from 'registry/ownership'
 import { assertMentions } from '../../test/mentions.ts'
 import { UnitBench } from './unit-bench.ts'
 
@@ -46,6 +49,40 @@ describe('failover', function () {
     store('host2', 'damaged')
     await bench.during(bench.expect('restore --yes shop'))
     assert.deepEqual(contentsOn('host2'), ['mirrored', 'mirrored'])
+  })
+
+  it('finds the bound directory after a handover, although the former owner still has the volume', async () => {
+    fs.mkdirSync(`${bench.rootOf('host1')}/srv/rows`, { recursive: true })
+    fs.writeFileSync(fileOn('host1', '/srv/rows'), 'row')
+    await bench.apply({ db: { volumes: ['rows:/rows'] } })
+    await bench.advance(60_000)
+    await bench.untilRoles('host1 host2 armed')
+    await bench.during(bench.expect('failover --yes shop'))
+    await bench.pass(10)
+    await bench.during(bench.expect('compose down'))
+    await bench.during(bench.apply(bench.file))
+    assert.equal(bench.find('db')?.host, 'host2')
+    assert.equal(fs.readFileSync(fileOn('host2', '/srv/rows'), 'utf8'), 'row')
+  })
+
+  it('does not arm a standby that would keep the data of /run/media in memory', async () => {
+    const { readFileSync } = fs
+    const table = mock.method(fs, 'readFileSync', (...args: Parameters<typeof readFileSync>) =>
+      args[0] === '/proc/self/mountinfo'
+        ? `${readFileSync(...args)}999 1 0:99 / ${bench.rootOf('host2')}/run rw - tmpfs tmpfs rw\n`
+        : readFileSync(...args),
+    )
+    syncBuiltinESMExports()
+    try {
+      await bench.apply({ db: { volumes: ['/run/media/usb/photos:/photos'] } })
+      await bench.advance(60_000)
+      await bench.pass(10)
+      assert.equal(await bench.roles(), 'host1 host2 unarmed')
+      assertMentions(JSON.stringify(await bench.ownership(dataUnit)), '/run/media/usb/photos', 'not mounted')
+    } finally {
+      table.mock.restore()
+      syncBuiltinESMExports()
+    }
   })
 
   it('takes over a service whose only volume is a tmpfs', async () => {

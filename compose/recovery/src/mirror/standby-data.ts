@@ -16,7 +16,7 @@ import { OldDataProof } from './old-data-proof.ts'
 import { authenticating } from './round-protocol.ts'
 import { setOtherDataAside } from './set-aside.ts'
 import type { StandbyBackup, StandbyBackups } from './standby-backups.ts'
-import type { PlanWithData } from './unit-parts.ts'
+import { type PlanWithData, pathWithoutDisk } from './unit-parts.ts'
 
 /** The owner whose rounds a standby accepts. */
 export interface MirrorSource {
@@ -88,6 +88,15 @@ export class StandbyData {
 
   /** Call every few seconds. @param source undefined unless this host accepts rounds */
   async standBy(plan: PlanWithData, source: MirrorSource | undefined): Promise<StandbyState> {
+    const path = pathWithoutDisk(this.#context, plan)
+    if (path !== undefined) {
+      this.refuseRounds(plan.project)
+      return {
+        backup: undefined,
+        backupFailure: `the disk of ${path} is not mounted. Mount the disk`,
+        acceptsRounds: false,
+      }
+    }
     const gate = source && this.#open(plan, source)
     const { backup, backupFailure } = await this.#newestBackup(plan)
     if (!source || !gate) return { backup, backupFailure, acceptsRounds: false }

@@ -1,8 +1,11 @@
 /** Finds the volumes and paths of a unit on this host, from the unit's plan. The owner and the standby give each part the same key. */
+import { isNeverData } from 'registry/data-paths'
 import { isWithin } from 'rollcall-core/files/byte-paths'
+import { MountTable } from 'rollcall-core/files/mount-table'
 import type { BackupJob } from 'rollcall-core/model/backups/recovery-plan'
 import type { InspectedVolume } from 'rollcall-core/model/docker-shapes'
 import { type FailoverData, type FailoverPlan, plannedMounts } from 'rollcall-core/model/failover/failover-plan'
+import { boundPathOf } from 'rollcall-core/model/shared-data'
 import { type DataItem, dataItemsOf } from '../data/data-items.ts'
 import type { RecoveryContext } from '../host/context.ts'
 
@@ -42,10 +45,17 @@ export async function unitPartsOf(
   )
   const { items, skipped } = await dataItemsOf(context, plannedMounts(plan), volumes)
   const uncovered = items.find(({ place }) => !all.some(({ item }) => isWithin(place.path, item.place.path)))
-  // Without its disk, a path such as /run/media/usb would keep the data in memory.
-  const unmounted = items.find(({ place }) => place.mountPoint === '/run')
-  const lackedDisk = unmounted && `the disk of ${unmounted.title} is not mounted`
-  return { all, outer, lacked: skipped[0] ?? lackedDisk ?? uncovered?.title }
+  return { all, outer, lacked: skipped[0] ?? uncovered?.title }
+}
+
+/** A writable path such as /run/media/usb whose disk is not mounted, so that the data would be in memory. */
+export function pathWithoutDisk({ root }: RecoveryContext, plan: PlanWithData): string | undefined {
+  const written = plannedMounts(plan).flatMap(({ mounts }) => mounts.flatMap(({ RW, Source }) => (RW ? Source : [])))
+  const bound = plan.data.volumes.flatMap((volume) => boundPathOf(volume) ?? [])
+  const paths = [...written, ...bound].filter((path) => /^(\/var)?\/run\//.test(path) && !isNeverData(path))
+  if (paths.length === 0) return undefined
+  const table = new MountTable(root)
+  return paths.find((path) => table.mountOf(table.resolve(path)).point === '/run')
 }
 
 /** Where Docker would create the plan's volumes. An empty volume on the standby would look like a second copy of the data. */
