@@ -179,6 +179,18 @@ describe('a port on a public address', () => {
       assert.ok(!hostConfig.PortBindings?.['25/tcp']?.[0]?.HostIp)
     })
 
+    it("starts beside the agent's port 53 if a rollback withholds that port", async () => {
+      const keys = { ports: [{ target: 53, published: '53', protocol: 'udp' }] }
+      const labels = { 'rollcall.publish': '53/udp' }
+      await bench.apply({ dns: { keys, labels: { ...labels, 'rollcall.public': '53/udp' } } })
+      await bench.apply({ dns: { keys, labels } })
+      await bench.apply({ dns: {} })
+      await bench.expect('rollback --yes shop')
+      const { Labels, hostConfig } = bench.find('dns')!.container
+      assert.equal(Labels['rollcall.publish'], '')
+      assert.equal(hostConfig.PortBindings?.['53/udp']?.[0]?.HostIp, '127.0.210.53')
+    })
+
     it('is kept by a move between public hosts, and withheld by a move from a private host', async () => {
       await applyUnguarded({ db: { keys: postgres().keys! } })
       bench.addresses = { host1: publicAddress, host2: '203.0.113.11' }

@@ -68,9 +68,13 @@ function portRemedies(service: ComposeService, ports: readonly GuardedPort[]): R
   const others = ports.filter(({ kind }) => kind !== 'relay')
   const unfollowed = ports.some(({ isOnEveryHost }) => isOnEveryHost) ? [unfollowingKey(service, ports)] : []
   const consent = relays.length > 0 ? [consentKey(service, relays)] : []
+  // The agent has port 53 at the address of docker0.
+  const dnsNote = relays.some(({ hostPort }) => hostPort === '53')
+    ? " (also name the host's address for port 53 in ports)"
+    : ''
   if (others.length === 0)
     return [
-      ["To answer only on the container's host, where clients keep their addresses", unfollowed],
+      [`To answer only on the container's host, where clients keep their addresses${dnsNote}`, unfollowed],
       ['If the server does not trust 10.210.0.0/15', consent],
     ]
   const entries = service.ports ?? []

@@ -1,4 +1,5 @@
 /** Keeps the ports that `up` would refuse off the public addresses, so that a rollback, a restore or a move can continue. */
+import { bindingAddressOf, canFollowAt } from 'registrator/following-ports'
 import type { GuardedPort } from 'registry/guarded-ports'
 import { publishLabel } from 'registry/port-lists'
 import { exposureText } from 'registry/public-port-text'
@@ -31,16 +32,24 @@ export async function withholdPublicPorts(
 
 function withhold({ Labels, HostConfig }: ContainerRequest, port: GuardedPort): void {
   if (port.isOnEveryHost) Labels[publishLabel] = withoutPorts(Labels[publishLabel], [port])
-  if (port.kind === 'relay') return
+  const address = withheldAddressOf(port)
+  const isWithheld = (requested: string): boolean =>
+    port.kind === 'relay' ? canFollowAt(requested, Number(port.hostPort)) : requested === ''
   for (const binding of HostConfig.PortBindings?.[`${port.containerPort}/${port.protocol}`] ?? [])
-    if (!binding.HostIp && (binding.HostPort ?? '') === port.hostPort) binding.HostIp = '127.0.0.1'
+    if (isWithheld(binding.HostIp ?? '') && (binding.HostPort ?? '') === port.hostPort)
+      binding.HostIp = address || (binding.HostIp ?? '')
 }
+
+/** '' for a mail port, which stays published on its host. Docker cannot bind port 53 on all addresses beside the agent. */
+const withheldAddressOf = ({ kind, hostPort }: GuardedPort): string =>
+  kind === 'relay' ? bindingAddressOf(Number(hostPort)) : '127.0.0.1'
 
 function warningOf(name: string, host: string, port: GuardedPort): string {
   const advice = '"docker rollcall plan" prints the lines that allow the port.'
   // Docker binds no port of such a container, and its clients could not find the container in another network.
   if (port.usesHostNetwork)
     return `${name} opens ${exposureText(port)} of ${host}, because ${name} uses the host's network. Block the port in the host's firewall.`
-  const reach = port.kind === 'relay' ? `on ${host}` : `at 127.0.0.1 of ${host}`
+  const address = withheldAddressOf(port)
+  const reach = address === '' ? `on ${host}` : `at ${address} of ${host}`
   return `${name} would newly publish ${exposureText(port)}, so the port answers only ${reach}. ${advice}`
 }
