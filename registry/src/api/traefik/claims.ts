@@ -59,12 +59,25 @@ export function conflictsBetween<Own extends Claim, Other extends Claim>(
   claims: readonly Own[],
   others: readonly Other[],
 ): Conflict<Own, Other>[] {
+  const groups = Map.groupBy(others, groupOf)
+  const rivalsOf = (claim: Claim): readonly Other[] => {
+    if (groupOf(claim) === patternGroup) return others
+    return [...(groups.get(groupOf(claim)) ?? []), ...(groups.get(patternGroup) ?? [])]
+  }
   return claims.flatMap((own) =>
-    others.flatMap((other) => {
+    rivalsOf(own).flatMap((other) => {
       const overlap = overlapBetween(own, other)
       return overlap === undefined ? [] : { own, other, overlap }
     }),
   )
+}
+
+/** A route with a pattern can conflict with any route. Other claims can only conflict within their group. */
+const patternGroup = 'pattern'
+
+function groupOf(claim: Claim): string {
+  if (claim.kind !== 'route') return `${claim.kind} ${claim.name}`
+  return claim.route.isPattern ? patternGroup : `route ${claim.route.host}`
 }
 
 /** `the site shop.example.com`, or `the Traefik router "web"`. */

@@ -21,21 +21,22 @@ import { code, phrase } from '../phrase.ts'
 import { projectServices } from '../projects/project-state.ts'
 import type { Problem } from './problem.ts'
 
+type ProjectClaim = Claim & { project: string }
+
 export function conflictProblems(state: ClusterState): Problem[] {
-  const projects = [...claimsByProject(state)].sort(([one], [other]) => (one < other ? -1 : 1))
-  return projects.flatMap(([first, claims], at) =>
-    projects.slice(at + 1).flatMap(([second, others]) => {
-      const conflicts = conflictsBetween(claims, others)
-      return conflicts.length > 0 ? conflictProblem(first, second, conflicts) : []
-    }),
-  )
+  const claims = claimsOfProjects(state)
+  const conflicts = conflictsBetween(claims, claims).filter(({ own, other }) => own.project < other.project)
+  return [...Map.groupBy(conflicts, ({ own, other }) => `${own.project}/${other.project}`)].map(([pair, each]) => {
+    const [first = '', second = ''] = pair.split('/')
+    return conflictProblem(first, second, each)
+  })
 }
 
-function claimsByProject({ hosts, projects }: ClusterState): Map<string, Claim[]> {
+function claimsOfProjects({ hosts, projects }: ClusterState): ProjectClaim[] {
   const projectOf = new Map<string | undefined, string>()
   for (const { project, containers } of projectServices(projects))
     for (const { id } of containers) projectOf.set(id, project)
-  const claims = new Map<string, Claim[]>()
+  const claims: ProjectClaim[] = []
   const seen = new Set<string>()
   for (const { service } of hosts.flatMap(({ instances }) => instances)) {
     const project = projectOf.get(markOf(service, 'container')?.slice(0, 12))
@@ -46,7 +47,7 @@ function claimsByProject({ hosts, projects }: ClusterState): Map<string, Claim[]
     const replica = JSON.stringify([project, labels, names])
     if (project === undefined || seen.has(replica)) continue
     seen.add(replica)
-    claims.getOrInsert(project, []).push(...claimsOf(labels, names))
+    claims.push(...claimsOf(labels, names).map((claim) => ({ ...claim, project })))
   }
   return claims
 }
