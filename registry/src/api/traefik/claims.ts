@@ -4,7 +4,9 @@
  * A claim has no secret, and commands exchange claims as JSON. Pure.
  */
 import { crc32 } from 'node:zlib'
+import type { Pattern } from '../../formats/pattern.ts'
 import { typedTruth } from '../../formats/typed-values.ts'
+import { blockingRouterPrefix } from '../entry-point.ts'
 import { settingOf, type TraefikElement, type TraefikProtocol, traefikElements } from './labels.ts'
 import { type Overlap, overlapOf, type Route, routesOf, routeText } from './routes.ts'
 
@@ -60,13 +62,14 @@ export function conflictsBetween<Own extends Claim, Other extends Claim>(
   others: readonly Other[],
 ): Conflict<Own, Other>[] {
   const groups = Map.groupBy(others, groupOf)
+  const patterns = new Map<string, Pattern>()
   const rivalsOf = (claim: Claim): readonly Other[] => {
     if (groupOf(claim) === patternGroup) return others
     return [...(groups.get(groupOf(claim)) ?? []), ...(groups.get(patternGroup) ?? [])]
   }
   return claims.flatMap((own) =>
     rivalsOf(own).flatMap((other) => {
-      const overlap = overlapBetween(own, other)
+      const overlap = overlapBetween(own, other, patterns)
       return overlap === undefined ? [] : { own, other, overlap }
     }),
   )
@@ -94,10 +97,11 @@ export function serviceNamedBy(router: TraefikElement): string {
   return name.includes('@') ? '' : name
 }
 
-function overlapBetween(one: Claim, other: Claim): Overlap | undefined {
+function overlapBetween(one: Claim, other: Claim, patterns: Map<string, Pattern>): Overlap | undefined {
   if (one.kind !== other.kind) return undefined
   const areShared = one.isShared && other.isShared
-  if (one.kind === 'route' && other.kind === 'route') return areShared ? undefined : overlapOf(one.route, other.route)
+  if (one.kind === 'route' && other.kind === 'route')
+    return areShared ? undefined : overlapOf(one.route, other.route, patterns)
   if (one.name !== other.name) return undefined
   if (one.kind === 'route' || one.kind === 'catalog') return areShared ? undefined : 'same'
   return areCompatible(one, other as ElementClaim, areShared) ? undefined : 'same'
@@ -114,7 +118,8 @@ function areCompatible(one: ElementClaim, other: ElementClaim, areShared: boolea
 /** @param elements of one protocol */
 function sectionClaims(elements: readonly TraefikElement[]): (RouteClaim | ElementClaim)[] {
   const ofKind = (kind: ElementClaim['kind']): TraefikElement[] => elements.filter((each) => each.kind === kind)
-  const routers = ofKind('routers')
+  // The registrator's blocking routers only repeat the routes of other routers.
+  const routers = ofKind('routers').filter(({ name }) => !name.startsWith(blockingRouterPrefix))
   const services = ofKind('services')
   // The registrator adds this service.
   const unserved = routers.find((router) => settingOf(router, 'service') === '')

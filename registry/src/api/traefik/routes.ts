@@ -1,5 +1,5 @@
 /** The host names and paths that a router of Traefik serves, and how the routes of two routers get in each other's way. Pure. */
-import { BadPattern, compilePattern, PatternTooCostly } from '../../formats/pattern.ts'
+import { BadPattern, compilePattern, type Pattern, PatternTooCostly } from '../../formats/pattern.ts'
 import { settingOf, type TraefikElement } from './labels.ts'
 import { type Matcher, parseRule, type Rule, RuleSyntaxError, ruleText } from './rule.ts'
 
@@ -25,6 +25,8 @@ export interface Route {
  * - `outranked`: the reverse.
  */
 export type Overlap = 'same' | 'outranks' | 'outranked'
+
+type Patterns = Map<string, Pattern>
 
 /** Each `&&` multiplies the alternatives, and any client of the catalog can write a rule. */
 const alternativesMax = 1000
@@ -56,58 +58,59 @@ export function ruleWithout(text: string, routes: readonly Route[]): string | un
   return remaining.length > 0 ? remaining.join(' || ') : undefined
 }
 
-export function overlapOf(one: Route, other: Route): Overlap | undefined {
+/** @param patterns keeps the compiled patterns between many comparisons */
+export function overlapOf(one: Route, other: Route, patterns: Patterns = new Map()): Overlap | undefined {
   if (!one.entryPoints.some((name) => other.entryPoints.includes(name))) return undefined
   if (one.host === other.host && (one.path === other.path || one.isTcp || other.isTcp)) return 'same'
-  if (outranks(one, other)) return 'outranks'
-  return outranks(other, one) ? 'outranked' : undefined
+  if (outranks(one, other, patterns)) return 'outranks'
+  return outranks(other, one, patterns) ? 'outranked' : undefined
 }
 
 /** `shop.example.com/blog` */
 export const routeText = ({ host, path }: Route): string => host + path.replace(/^~/, ' ')
 
-function outranks(broad: Route, narrow: Route): boolean {
+function outranks(broad: Route, narrow: Route, patterns: Patterns): boolean {
   if (broad.priority < narrow.priority || broad.isTcp || narrow.isTcp || narrow.path.startsWith('~')) return false
   if (broad.host !== narrow.host && (narrow.isPattern || !broad.isPattern)) return false
   // A route for the home page alone takes only its own path.
   if (broad.path === '/') return false
-  return matches(parseRule(broad.rule), narrow) === true
+  return matches(parseRule(broad.rule), narrow, patterns) === true
 }
 
 /** Whether the rule matches the shortest request for a route. Undefined if that depends on more than the host name and the path. */
-function matches(rule: Rule, route: Route): boolean | undefined {
-  if (rule.kind === 'matcher') return matchesOne(rule, route)
+function matches(rule: Rule, route: Route, patterns: Patterns): boolean | undefined {
+  if (rule.kind === 'matcher') return matchesOne(rule, route, patterns)
   if (rule.kind === 'not') {
-    const result = matches(rule.operand, route)
+    const result = matches(rule.operand, route, patterns)
     return result === undefined ? undefined : !result
   }
-  const results = rule.operands.map((each) => matches(each, route))
+  const results = rule.operands.map((each) => matches(each, route, patterns))
   const decisive = rule.kind === 'or'
   if (results.includes(decisive)) return decisive
   return results.includes(undefined) ? undefined : !decisive
 }
 
-function matchesOne({ name, values }: Matcher, route: Route): boolean | undefined {
+function matchesOne({ name, values }: Matcher, route: Route, patterns: Patterns): boolean | undefined {
   const path = route.path || '/'
   switch (name.toLowerCase()) {
     case 'host':
       return values.some((value) => [route.host, route.host.replace(/^[^.]+/, '*')].includes(hostName(value)))
     case 'hostregexp':
-      return values.some((value) => value === route.host || matchesPattern(value, route.host))
+      return values.some((value) => value === route.host || matchesPattern(value, route.host, patterns))
     case 'path':
       return values.includes(path)
     case 'pathprefix':
       return values.some((value) => path.startsWith(value))
     case 'pathregexp':
-      return values.some((value) => matchesPattern(value, path))
+      return values.some((value) => matchesPattern(value, path, patterns))
     default:
       return undefined
   }
 }
 
-function matchesPattern(pattern: string, text: string): boolean {
+function matchesPattern(pattern: string, text: string, patterns: Patterns): boolean {
   try {
-    return compilePattern(pattern).matches(text)
+    return patterns.getOrInsertComputed(pattern, compilePattern).matches(text)
   } catch (error) {
     if (error instanceof BadPattern || error instanceof PatternTooCostly) return false
     throw error

@@ -37,6 +37,14 @@ describe('projects with the same sites or names', () => {
     matchSnapshot(conflictsAmong({ shop: { name: 'api' }, blog: { name: 'api' } }).join('\n'))
   })
 
+  it("do not include the registrator's blocking routers", () => {
+    const routerOf = (name: string, rule: string, priority: number) =>
+      [`rule=${rule}`, `priority=${priority}`].map((setting) => `traefik.http.routers.${name}.${setting}`)
+    const admin = 'Host(`shop.test`) && PathPrefix(`/admin`)'
+    const tags = [...routerOf('admin', admin, 10), ...routerOf('rollcall-unavailable-admin', admin, 9)]
+    assert.deepEqual(conflictsAmong({ admin: { tags }, shop: { tags: routerOf('shop', 'Host(`shop.test`)', 9) } }), [])
+  })
+
   it('are no problem if both have the label', () => {
     const shared = { name: 'api', tags: [...site('web', 'shop.test'), 'rollcall.share-names=true'] }
     assert.deepEqual(conflictsAmong({ blue: shared, green: shared }), [])

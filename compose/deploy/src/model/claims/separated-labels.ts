@@ -8,6 +8,9 @@ import type { ClaimConflict, ForeignClaim } from './container-claims.ts'
 /** Matches no request. A router cannot be removed, because a container inherits the labels of its image. */
 const withheldRule = 'ClientIP(`0.0.0.0`)'
 
+/** Leaves room for the blocking router that the registrator may put just below a router. */
+const priorityStep = 2
+
 /** The labels that a user can paste: with names of the project's own, a fitting priority, and an example of another host name. */
 export function proposedLabels(labels: Labels, others: readonly ForeignClaim[], project: string): Labels {
   const conflictsOf = (each: Labels): ClaimConflict[] => conflictsBetween(claimsOf(each), others)
@@ -75,7 +78,13 @@ function withPriorities(labels: Labels, conflicts: readonly ClaimConflict[]): La
   for (const router of routersIn(labels)) {
     const outranking = routeConflictsOf(router, conflicts).filter(({ overlap }) => overlap === 'outranked')
     if (outranking.length === 0) lowerPriority(result, router, conflicts)
-    else setLabel(result, router, 'priority', `${Math.max(...outranking.map(({ other }) => other.priority)) + 1}`)
+    else
+      setLabel(
+        result,
+        router,
+        'priority',
+        `${Math.max(...outranking.map(({ other }) => other.priority)) + priorityStep}`,
+      )
   }
   return result
 }
@@ -84,7 +93,12 @@ function lowerPriority(labels: Labels, router: TraefikElement, conflicts: readon
   const outranked = routeConflictsOf(router, conflicts).filter(({ overlap }) => overlap === 'outranks')
   if (outranked.length === 0) return
   // For Traefik, 0 means the default.
-  setLabel(labels, router, 'priority', `${Math.min(...outranked.map(({ other }) => other.priority)) - 1 || -1}`)
+  setLabel(
+    labels,
+    router,
+    'priority',
+    `${Math.min(...outranked.map(({ other }) => other.priority)) - priorityStep || -1}`,
+  )
 }
 
 function setLabel(labels: Labels, { settings }: TraefikElement, property: string, value: string): void {
