@@ -139,21 +139,23 @@ describe('Prometheus', () => {
     const server = createServer((request, response) => response.end(request.url))
     await new Promise<void>((resolve) => server.listen(0, host.address, resolve))
     const { port: Port } = server.address() as AddressInfo
-    const register = (ID: string, Meta: Record<string, string>) =>
+    const register = (ID: string, Meta: Record<string, string>, port = Port) =>
       host.http(
         'PUT',
         '/v1/agent/service/register',
-        JSON.stringify({ ID, Name: ID, Address: host.address, Port, Meta }),
+        JSON.stringify({ ID, Name: ID, Address: host.address, Port: port, Meta }),
       )
     await register('app', { prometheus_io_scrape: 'true', prometheus_io_path: '/stats' })
     await register('plain', { prometheus_io_scrape: 'true' })
     await register('other', {})
-    const addresses = await until('both services', async () => {
+    const published_address = `${host.address}:${Port}`
+    await register('site', { prometheus_io_scrape: 'true', prometheus_io_path: '/site', published_address }, 1)
+    const addresses = await until('the three services', async () => {
       const found = await scrapedAddresses(`http://${host.address}:8500`, example('prometheus/prometheus.yml'))
-      return found.length === 2 ? found : undefined
+      return found.length === 3 ? found : undefined
     })
     const answers = await Promise.all(addresses.map(async (address) => (await fetch(address)).text()))
-    assert.deepEqual(answers.sort(), ['/metrics', '/stats'])
+    assert.deepEqual(answers.sort(), ['/metrics', '/site', '/stats'])
     server.close()
   })
 })
@@ -204,7 +206,7 @@ async function scrapedAddresses(agent: string, configuration: string): Promise<s
       /- source_labels: \[(\w+)\]\n(?: +regex: (.+)\n)?(?: +action: (\w+)\n)?(?: +target_label: (\w+))?/g,
     ),
   ]
-  assert.equal(rules.length, 5)
+  assert.equal(rules.length, 6)
   return entries.flat().flatMap(({ Node, Service }) => {
     const labels: Record<string, string> = {
       __address__: `${Service.Address || Node.Address}:${Service.Port}`,
