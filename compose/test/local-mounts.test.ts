@@ -51,6 +51,17 @@ describe('failover', function () {
     assert.deepEqual(contentsOn('host2'), ['mirrored', 'mirrored'])
   })
 
+  it('refuses a volume that binds a directory while a host has the previous release', async () => {
+    const cluster = bench.cluster.bind(bench)
+    bench.cluster = () => {
+      const opened = cluster()
+      Object.assign(opened.hosts.all[1]!, { release: '0.9.0' })
+      return opened
+    }
+    assertMentions(await bench.apply({ db: { volumes: ['rows:/rows'] } }, 1), 'shop_rows', 'host upgrade host2')
+    assert.equal(bench.find('db'), undefined)
+  })
+
   it('finds the bound directory after a handover, although the former owner still has the volume', async () => {
     fs.mkdirSync(`${bench.rootOf('host1')}/srv/rows`, { recursive: true })
     fs.writeFileSync(fileOn('host1', '/srv/rows'), 'row')

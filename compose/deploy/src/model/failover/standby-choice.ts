@@ -6,6 +6,8 @@ import { union } from 'rollcall-core/model/lists'
 import { drainObstacleOf } from 'rollcall-core/model/placement/drained-hosts'
 import { groupsOf } from 'rollcall-core/model/placement/groups'
 import type { PlacementInput } from 'rollcall-core/model/placement/placement-shapes'
+import { localMountsOf } from 'rollcall-core/model/placement/project-data'
+import { boundPathOf, declaredVolume } from 'rollcall-core/model/shared-data'
 import { obstacleOf } from '../placement/assignment.ts'
 import type { UnitDescription } from './unit-description.ts'
 import { inherentObstacles, type UnitObstacle } from './unit-obstacles.ts'
@@ -17,6 +19,8 @@ export interface StandbyQuestion {
   voters: number
   /** The hosts that can run the recovery process, or that are down. */
   capable: readonly string[]
+  /** The hosts of the previous release. */
+  outdatedHosts?: readonly string[]
 }
 
 export interface StandbyChoice {
@@ -51,6 +55,16 @@ export function chooseStandbys(question: StandbyQuestion): StandbyChoice {
   if (voters < votersMin && !awaitsHosts)
     return refusal(
       `the cluster has ${voters} voting server${voters === 1 ? '' : 's'}, and a takeover needs ${votersMin}. Add hosts`,
+    )
+  // The previous release would keep the mirror of such a volume where no takeover finds the mirror.
+  const bound = localMountsOf(input.project, input.directory).find(
+    ({ service, kind, name }) =>
+      members.includes(service) && kind === 'volume' && boundPathOf(declaredVolume(input.project, name)),
+  )
+  const [outdated] = question.outdatedHosts ?? []
+  if (bound && outdated)
+    return refusal(
+      `the volume ${bound.name} binds a directory, which the release on ${outdated} cannot mirror. Run "docker rollcall host upgrade ${outdated}"`,
     )
   const requirements = groups.flatMap((group) => group.requirements)
   const obstacleOn = (host: string): string | undefined => {

@@ -1,4 +1,5 @@
 /** Divides a project into units, and asks which hosts could stand by for them. Changes nothing. */
+
 import { portText, publishLabel } from 'registrator/following-ports'
 import { intervalText } from 'rollcall-core/model/backups/backup-policy'
 import { asksForOwnFailover, isInUnit, votersMin } from 'rollcall-core/model/failover/failover-policy'
@@ -10,6 +11,7 @@ import { type HostBinding, hostBindingOf } from 'rollcall-core/model/placement/h
 import type { PlacementInput, ServicePlacement } from 'rollcall-core/model/placement/placement-shapes'
 import { hostBoundPortsOf } from 'rollcall-core/model/placement/ports'
 import { inRegistry } from 'rollcall-core/store/in-registry'
+import { previousReleaseHosts } from '../../engine/supported-release.ts'
 import type { ClusterLoad } from '../../model/balance/cluster-load.ts'
 import { sortedBy, standbyOrder } from '../../model/balance/host-order.ts'
 import { type ServiceDefaults, serviceDefaultsOf } from '../../model/failover/service-defaults.ts'
@@ -50,11 +52,12 @@ export async function standbyChoices(
   const { value: voters } = await inRegistry(() => registry.status.peers())
   const able = await recovery.capable()
   const capable = hosts.all.filter((host) => able.includes(host) || hosts.failureOf(host)).map(({ name }) => name)
+  const outdatedHosts = previousReleaseHosts(hosts)
   const choices: UnitChoice[] = []
   let load: Promise<ClusterLoad> | undefined
   for (const unit of describeUnits(input, services)) {
     const { service, members, hasSpare } = unit
-    const choice = chooseStandbys({ input, unit, voters: voters.length, capable })
+    const choice = chooseStandbys({ input, unit, voters: voters.length, capable, outdatedHosts })
     if (choice.isInherent && unit.isOptional) continue
     const former = [
       targets?.get(service),
