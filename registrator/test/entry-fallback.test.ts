@@ -183,6 +183,20 @@ describe('a request without a route', () => {
     assert.equal(await statusOf('blog.test', '/admin'), 503)
   })
 
+  it('never reaches the site through a wider router while two versions define its middleware', async () => {
+    const tagsWith = (range: string) => [
+      'traefik.http.routers.office.rule=Host(`firm.test`) && PathPrefix(`/admin`)',
+      'traefik.http.routers.office.middlewares=office',
+      `traefik.http.middlewares.office.ipallowlist.sourcerange=${range}`,
+    ]
+    await entry.run('firm-1', 'Host(`firm.test`)', { tags: tagsWith('192.0.2.7') })
+    await entry.untilStatus(403, 'firm.test', '/admin')
+    await entry.run('firm-2', 'Host(`firm.test`)', { tags: tagsWith('192.0.2.8') })
+    await until('Traefik drops the middleware', async () => (await statusOf('firm.test', '/admin')) !== 403)
+    assert.equal(await statusOf('firm.test', '/admin'), 503)
+    for (const id of ['firm-1', 'firm-2']) await agent.deregisterService(id)
+  })
+
   it("is reported with Traefik's reason if Traefik rejects the router", async () => {
     await entry.run('umlaut-1', 'Host(`bücher.test`)')
     await entry.run('typo-1', 'Host(`typo.test`)', { labels: ['entrypoint=websecure'] })

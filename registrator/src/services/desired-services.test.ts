@@ -393,7 +393,7 @@ describe('desiredServices', () => {
       const shared = { name: 'rollcall', id: '', address: '10.210.1.2', address6: '' }
       const site = (more: Partial<Container> = {}) =>
         service(
-          { labels: both, hasDefaultChecks: true },
+          { labels: both, hasDefaultChecks: true, hasEntryPoint: true },
           { labels: deployed, networks: [local, spanning], networkMode: local.name, ...more },
         )
       const routeOf = (more: Partial<Container> = {}): string => `${site(more).Address}:${site(more).Port}`
@@ -416,6 +416,14 @@ describe('desiredServices', () => {
         assert.equal(routeOf({ env: ['SERVICE_IP=10.0.0.9'] }), '10.0.0.9:10000')
       })
 
+      it("leave the published port to the user's own Traefik in a cluster without Rollcall's Traefik", () => {
+        const { Address, Port } = service(
+          { labels: both },
+          { labels: deployed, networks: [spanning], networkMode: spanning.name },
+        )
+        assert.equal(`${Address}:${Port}`, '10.0.0.5:10000')
+      })
+
       it('leave the published port to checks, DNS and Prometheus', () => {
         assert.equal(site().Checks[0]?.TCP, '10.0.0.5:10000')
         assert.equal(site({ env: ['SERVICE_CHECK_HTTP=/up'] }).Checks[0]?.HTTP, 'http://10.0.0.5:10000/up')
@@ -433,7 +441,7 @@ describe('desiredServices', () => {
           networkMode: spanning.name,
           published: [...base.published, probe],
         })
-        const [web, other] = desiredServices([container], { ...rules, labels: both }).services
+        const [web, other] = desiredServices([container], { ...rules, labels: both, hasEntryPoint: true }).services
         assert.ok(web?.Tags.includes('traefik.http.services.web.loadbalancer.healthcheck.port=9000'))
         assert.equal(`${other?.Address}:${other?.Port}`, '10.0.0.5:19000')
       })

@@ -43,6 +43,8 @@ export interface ServiceRules extends AddressRules, DockerCheckRules, NamingRule
   ttl: Millis
   /** The cluster's setting; see `default-check.ts`. */
   hasDefaultChecks?: boolean
+  /** Only Rollcall's Traefik reaches all private addresses, and has the service of the blocking routers. */
+  hasEntryPoint?: boolean
 }
 
 export type DesiredService = ServiceRegistration &
@@ -288,7 +290,7 @@ function serviceOf(
     (tag) => !name.isAdded || tag === hiddenTag || !/^(traefik\.|urlprefix-)/i.test(tag),
   )
   // Traefik reads only the instance's own address. The checks, DNS and Prometheus go on using the published port.
-  const offered = tags.some(isRoutingTag) ? portForTraefik(port) : port
+  const offered = rules.hasEntryPoint && tags.some(isRoutingTag) ? portForTraefik(port) : port
   const { address: Address, reachablePort: Port } = offered
   const published =
     offered === port ? undefined : { address: port.address || rules.hostAddress, port: port.reachablePort }
@@ -312,7 +314,10 @@ function serviceOf(
     Name: name.text,
     Address,
     Port,
-    Tags: withAddressTag(withBlockingRouters(tags), authorityOf({ address: Address || rules.hostAddress, port: Port })),
+    Tags: withAddressTag(
+      rules.hasEntryPoint ? withBlockingRouters(tags) : tags,
+      authorityOf({ address: Address || rules.hostAddress, port: Port }),
+    ),
     Meta: { ...meta, ...ownerMeta(rules.owner, container.id) },
     EnableTagOverride: isTrue(metadata.values.get('enable_tag_override')),
     ...(weights === undefined ? {} : { Weights: weights }),

@@ -12,6 +12,7 @@ export class NameLookup {
   /** The naming scheme; undefined until the agent has a cluster's state. The last one counts while it restarts. */
   scheme: NamingScheme | undefined
   hasDefaultChecks = false
+  hasEntryPoint = false
   #claims = new Map<string, NameClaimShape | undefined>()
   /** The names that were wanted since the last call of `claims`. */
   #wanted = new Set<string>()
@@ -35,9 +36,13 @@ export class NameLookup {
     const claims = new Map<string, NameClaimShape | undefined>(names.map((name) => [name, undefined]))
     try {
       for (let at = 0; at === 0 || at < names.length; at += namesMax) {
-        const { Scheme, DefaultChecks, Claims } = await this.#agent.nameClaims(names.slice(at, at + namesMax), hasSeen)
+        const { Scheme, DefaultChecks, EntryPoint, Claims } = await this.#agent.nameClaims(
+          names.slice(at, at + namesMax),
+          hasSeen,
+        )
         this.scheme = Scheme ?? this.scheme
         if (Scheme !== null) this.hasDefaultChecks = DefaultChecks === true
+        if (Scheme !== null) this.hasEntryPoint = EntryPoint === true
         for (const claim of Claims) claims.set(claim.Name, claim)
       }
     } catch (error) {

@@ -35,7 +35,15 @@ import { StepCauses } from './step-causes.ts'
 /** The part that the command line sets; the rest comes from the engine and the agent. */
 export type GivenRules = Omit<
   ServiceRules,
-  'owner' | 'hostname' | 'hostAddress' | 'bridgeAddress' | 'pageOf' | 'naming' | 'claims' | 'hasDefaultChecks'
+  | 'owner'
+  | 'hostname'
+  | 'hostAddress'
+  | 'bridgeAddress'
+  | 'pageOf'
+  | 'naming'
+  | 'claims'
+  | 'hasDefaultChecks'
+  | 'hasEntryPoint'
 > & {
   /** The naming scheme; undefined: the cluster's. */
   naming: NamingScheme | undefined
@@ -312,6 +320,7 @@ export class ServiceSync {
       pageOf: this.#pages.pageOf,
       naming: given.naming ?? this.#names.scheme ?? 'image',
       hasDefaultChecks: this.#names.hasDefaultChecks,
+      hasEntryPoint: this.#names.hasEntryPoint,
       claims: this.#names.claims(services, identity.owner),
     }
   }

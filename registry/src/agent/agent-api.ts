@@ -171,6 +171,8 @@ export type ClaimVisibility = (node: NodeName) => 'name' | 'digest' | 'hidden'
 export interface NamesApi {
   /** The naming scheme; undefined until this agent has the state of a cluster. */
   readonly scheme: NamingScheme | undefined
+  /** Whether any host runs Rollcall's Traefik. */
+  readonly hasEntryPoint: boolean
   /** A registrator says that its registrations are those of the containers as they run now. */
   noteContainersSeen(): void
   claimOf(service: ServiceName, visibility?: ClaimVisibility): NameClaim

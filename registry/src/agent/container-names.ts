@@ -2,6 +2,7 @@
 
 import { applicationDigest } from '../api/application-digest.ts'
 import { markOf, type NamingScheme } from '../api/container-meta.ts'
+import { entryService } from '../api/entry-point.ts'
 import type { Io } from '../io/io.ts'
 import type { Millis, NodeName, ServiceName } from '../model.ts'
 import type { Command } from '../store/command.ts'
@@ -47,6 +48,10 @@ export class ContainerNames implements NamesApi {
     if (replication.leader !== '' && antiEntropy.firstSyncAt === undefined) return undefined
     // The first leader of a cluster decides on the level, and so on the scheme, before it writes the autopilot configuration.
     return view.autopilot() === undefined ? undefined : view.naming.scheme
+  }
+
+  get hasEntryPoint(): boolean {
+    return this.#options.view.instances(entryService).value.length > 0
   }
 
   noteContainersSeen(): void {

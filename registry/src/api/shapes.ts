@@ -702,6 +702,8 @@ export interface NameClaimsShape {
   Scheme: NamingScheme | null
   /** Whether default checks are on; valid once there is a scheme. */
   DefaultChecks?: boolean
+  /** Set if any host runs Rollcall's Traefik. */
+  EntryPoint?: true
   Claims: NameClaimShape[]
 }
 

@@ -23,6 +23,16 @@ describe('the claims to a name', () => {
     return [Holders.map(({ Application }) => Application), IsRouted]
   }
 
+  it("say whether a host runs Rollcall's Traefik", async () => {
+    const node = new SingleNode()
+    const entryPoint = async () =>
+      ((await node.request('GET', '/v1/rollcall/names/claims')).json() as NameClaimsShape).EntryPoint
+    assert.equal(await entryPoint(), undefined)
+    const registration = { Node: 'vps', Address: '192.0.2.7', Service: { Service: 'rollcall-entry' } }
+    await node.request('PUT', '/v1/catalog/register', JSON.stringify(registration))
+    assert.equal(await entryPoint(), true)
+  })
+
   it('omit the nodes that the token cannot read', async () => {
     for (const query of ['', '&digests=1']) assert.deepEqual(await claim('read', query), [[visible], false])
   })

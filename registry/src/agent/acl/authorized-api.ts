@@ -249,6 +249,9 @@ function restrictedNames(names: NamesApi, rows: RowAccess): NamesApi {
     get scheme() {
       return names.scheme
     },
+    get hasEntryPoint() {
+      return names.hasEntryPoint
+    },
     noteContainersSeen: () => void (rows.readsAll('service') && names.noteContainersSeen()),
     claimOf(service) {
       if (!rows.may('service', service)) return { holders: [], isFormer: false, isRouted: false }

@@ -80,5 +80,10 @@ function claims(call: EndpointCall): HttpResponse<NameClaimsShape> {
     }))
     return { Name, Holders, IsFormer: isFormer, IsRouted: isRouted }
   })
-  return json(call, { Scheme: names.scheme ?? null, DefaultChecks: call.api.view.hasDefaultChecks, Claims })
+  return json(call, {
+    Scheme: names.scheme ?? null,
+    DefaultChecks: call.api.view.hasDefaultChecks,
+    ...(names.hasEntryPoint && { EntryPoint: true }),
+    Claims,
+  })
 }
