@@ -123,6 +123,12 @@ describe('a database', function () {
       assert.equal(bench.readFile('db', `${target}/PG_VERSION`), '17')
     })
 
+    it('does not delay `down` if a label says that the data needs no backup', async () => {
+      await deployWithData()
+      Object.assign(bench.find('db')!.container.Labels, { 'rollcall.backup': 'off' })
+      await bench.expect('compose down')
+    })
+
     it('does not delay `down` if the volume is empty, or `down --volumes`', async () => {
       await bench.apply({ db })
       await bench.expect('compose down')

@@ -94,6 +94,17 @@ describe('a read-only path of the host', function () {
       assert.deepEqual(hostsOfWeb(), ['host3'])
     })
 
+    it('lets a restore name the host that has the files', async () => {
+      provideOn('host1', 'host3')
+      await bench.apply({ web: { volumes: ['rows:/rows', mount], backup: '1h', host: 'host1' } })
+      bench.writeFile('web', '/rows/file', 'row')
+      await bench.expect('backup now shop')
+      bench.cutPower('host1')
+      const output = await bench.expect('restore --yes --host host2 shop', 1)
+      assertMentions(output, 'from host3 to host2')
+      assert.doesNotMatch(output, /empty directory/)
+    })
+
     it('prevents a restore if only the lost host may have had the content, unless it is a system file', async () => {
       const volumes = ['rows:/rows', mount, '/etc/timezone:/etc/timezone:ro']
       provideOn('host1')

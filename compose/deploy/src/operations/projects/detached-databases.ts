@@ -1,5 +1,7 @@
 /** The databases in anonymous volumes. Compose passes such a volume only to a container's replacement, so a database starts empty after `down`. */
+
 import { shellWord } from 'registry/shell-word'
+import { backupLabel, backupPolicyOf } from 'rollcall-core/model/backups/backup-policy'
 import { databaseAt } from 'rollcall-core/model/database-data'
 import { composeIdentity } from 'rollcall-core/model/labels'
 import { listOf, union } from 'rollcall-core/model/lists'
@@ -29,6 +31,8 @@ export async function anonymousDatabases(
   for (const host of hosts.all)
     for (const { container } of containersOf(state).filter((each) => each.host === host.name)) {
       const service = composeIdentity(container.Labels)?.service ?? ''
+      // The label says that the user can do without the data, as for a cache.
+      if (backupLabel in container.Labels && !backupPolicyOf(container.Labels)) continue
       const definition = { image: container.Image, ...project.services[service] }
       for (const { Name: volume = '', Destination: target, RW } of (isRemoved(service) && container.Mounts) || []) {
         if (!RW || !isAnonymousVolume(volume) || declared.includes(volume) || !databaseAt(definition, target)) continue

@@ -69,12 +69,19 @@ export async function requireHostPaths(
 
 /** @throws Refusal if `lackedPaths` finds a path */
 export async function requirePaths(...args: Parameters<typeof lackedPaths>): Promise<void> {
-  const [, { state }, host] = args
+  const [{ files, hosts }, { state }, host] = args
   const lacked = await lackedPaths(...args)
-  if (lacked.length > 0)
-    throw new Refusal(
-      `project ${state.name} mounts ${listOf(lacked)} from its host, which ${host.name} lacks. Copy the files to ${host.name}, or create an empty directory if there were none, and run the command again.`,
-    )
+  if (lacked.length === 0) return
+  const holders: string[] = []
+  for (const other of hosts.all.filter((each) => each !== host && !hosts.failureOf(each)))
+    if ((await files.examine(other, lacked)).some(({ hasData }) => hasData)) holders.push(other.name)
+  const advice =
+    holders.length > 0
+      ? `Copy the files from ${holders[0]} to ${host.name}`
+      : `Copy the files to ${host.name}, or create an empty directory if there were none`
+  throw new Refusal(
+    `project ${state.name} mounts ${listOf(lacked)} from its host, which ${host.name} lacks. ${advice}, and run the command again.`,
+  )
 }
 
 interface PathComparison {
