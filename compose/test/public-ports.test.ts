@@ -80,6 +80,30 @@ describe('a port on a public address', () => {
       assert.deepEqual(await refusalsOf({ cache: { ...cache, labels: { 'rollcall.public': '6379' } } }), [])
     })
 
+    it('is refused for `docker run -P`', async () => {
+      await bench.apply({ web: { host: 'host1' } })
+      const request = {
+        Image: 'app:1',
+        Labels: { 'rollcall.host': 'host1' },
+        ExposedPorts: { '5432/tcp': {} },
+        HostConfig: { PublishAllPorts: true },
+      }
+      const creation = bench.command((client) => client.call('POST', '/containers/create?name=db', request))
+      await assert.rejects(creation, /database port 5432/)
+    })
+
+    it("is refused in the host's network if the command names localhost besides all addresses", async () => {
+      const command = [
+        'etcd',
+        '--listen-client-urls=http://0.0.0.0:2379',
+        '--advertise-client-urls=http://localhost:2379',
+      ]
+      assertMentions(
+        await refusalsOf({ etcd: { image: 'etcd:3', host: 'host1', keys: { network_mode: 'host', command } } }),
+        2379,
+      )
+    })
+
     it('is harmless in a scheduled job, whose runs publish no ports', async () => {
       assert.deepEqual(await refusalsOf({ dump: { ...postgres(), labels: { 'rollcall.schedule': '@daily' } } }), [])
     })
@@ -123,13 +147,17 @@ describe('a port on a public address', () => {
     it('is refused only if Traefik reaches the container privately', async () => {
       assert.deepEqual(await refusalsOf({ web }), [])
       for (const host of ['host1', 'host2', 'host3']) await announce(host)
+      assert.deepEqual(await refusalsOf({ web }), [])
+      bench.startTraefik('host2')
       matchSnapshot(await refusalsOf({ web }))
+      assert.deepEqual(await refusalsOf({ web: { ...web, labels: { ...labels, SERVICE_IP: publicAddress } } }), [])
       assert.deepEqual(await refusalsOf({ web: { ...web, keys: { ports: ports.slice(1) } } }), [])
     })
 
     it("is refused when a service with that port gets Traefik's labels", async () => {
       await bench.apply({ web: { host: 'host1', keys: { ports } } })
       for (const host of ['host1', 'host2', 'host3']) await announce(host)
+      bench.startTraefik('host2')
       assertMentions(await refusalsOf({ web }), "site's port 8080")
     })
   })

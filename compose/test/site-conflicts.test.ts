@@ -215,6 +215,34 @@ describe('the sites and names of two projects', function () {
     assert.equal(containersOf('shop')[0]!.Labels['traefik.http.routers.web.rule'], rule)
   })
 
+  describe('with a middleware that a second service of the project names', () => {
+    const office = (range: string): Labels => ({ 'traefik.http.middlewares.office.ipallowlist.sourcerange': range })
+    const reference = 'traefik.http.routers.admin.middlewares'
+    const file = {
+      web: { labels: { ...shop, ...office('192.0.2.7/32') } },
+      admin: { labels: { ...site('admin', 'admin.example.com'), [reference]: 'office' } },
+    }
+    async function defineInBlog(): Promise<void> {
+      await up('blog', { ...site('blog', 'blog.example.com'), ...office('0.0.0.0/0') })
+      bench.projectName = 'shop'
+    }
+
+    it('advises the new name for both services', async () => {
+      await defineInBlog()
+      const { web, admin } = pastedLabels(await bench.apply(file, 1))
+      assert.equal(admin?.[reference], 'shop-office')
+      await bench.apply({ web: { labels: web! }, admin: { labels: admin! } })
+    })
+
+    it('gives both services the new name in a rollback', async () => {
+      await bench.apply(file)
+      await bench.apply({ web: { labels: shop }, admin: {} })
+      await defineInBlog()
+      await bench.expect('rollback --yes shop')
+      assert.equal(bench.find('admin')?.container.Labels[reference], 'shop-office')
+    })
+  })
+
   describe('in the catalog', () => {
     const named = (SERVICE_NAME: string): ServiceEntry => ({ keys: { environment: { SERVICE_NAME } } })
 
@@ -224,6 +252,17 @@ describe('the sites and names of two projects', function () {
       assertMentions(refusal, 'service name "web"', 'project shop', 'rollcall.share-names')
       await up('staging', pastedLabels(refusal).web!, 0, named('web'))
       await up('shop', {}, 0, { ...named('web'), image: 'app:2' })
+    })
+
+    it('lets a rollback continue without the name and the tags that another project has taken since', async () => {
+      const SERVICE_TAGS = 'blue,traefik.enable=true,traefik.http.routers.web.rule=Host(`shop.example.com`)'
+      await up('shop', {}, 0, { keys: { environment: { SERVICE_NAME: 'web', SERVICE_TAGS } } })
+      await up('shop', {})
+      await up('blog', shop, 0, named('web'))
+      await bench.expect('rollback --yes shop')
+      const { Labels } = containersOf('shop')[0]!
+      assert.equal(Labels.SERVICE_NAME, 'shop-web')
+      assert.equal(Labels.SERVICE_TAGS, 'blue')
     })
 
     for (const name of ['consul', 'Rollcall-Entry'])

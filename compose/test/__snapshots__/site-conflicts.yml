@@ -11,4 +11,4 @@ the sites and names of two projects refuses a staging copy before any change, an
           - "traefik.http.routers.staging-web.rule=Host(`staging.shop.example.com`)"
           - "traefik.http.services.staging-web.loadbalancer.server.port=80"
 the sites and names of two projects lets a rollback continue without the site and the names that another project has taken since:
-  - 'Warning: web asks for the site old.example.com, the Traefik router "web" and the Traefik service "web", which project blog has. web starts with Traefik names of its own, and takes no visitors from others. Run "docker rollcall plan" to see how to resolve the conflict.'
+  - 'Warning: web asks for the site old.example.com, the Traefik router "web" and the Traefik service "web", which project blog has. web starts with names of its own, and takes no visitors from others. Run "docker rollcall plan" to see how to resolve the conflict.'

@@ -30,7 +30,9 @@ export interface ContainerRequest {
   Labels: Labels
   Env?: string[] | null
   Hostname?: string
+  ExposedPorts?: object | null
   HostConfig: {
+    PublishAllPorts?: boolean
     Binds?: string[] | null
     Mounts?: MountRequest[] | null
     VolumeDriver?: string

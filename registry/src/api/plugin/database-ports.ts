@@ -48,5 +48,7 @@ export const isDatabasePort = (image: string, containerPort: number): boolean =>
 /** In the host's network, only the image tells of a database, which is assumed to listen on its default port. */
 export function defaultDatabasePort(image: string, command: string): number | undefined {
   const database = databaseIn(image)
-  return localCommand.test(command) ? undefined : (database?.imagePort ?? database?.ports[0])
+  return localCommand.test(command) && !command.includes('0.0.0.0')
+    ? undefined
+    : (database?.imagePort ?? database?.ports[0])
 }

@@ -4,6 +4,7 @@ import { matchSnapshot } from '../../../../test/snapshot.ts'
 import { completed } from '../../../test/completed.ts'
 import { PageReader } from '../../../test/web/page-reader.ts'
 import type { AccessControl } from '../../agent/acl/access-control.ts'
+import { entryService } from '../../api/entry-point.ts'
 import { publicApiKind, publicPortKinds } from '../../api/notices.ts'
 import { securityStages } from '../../store/cluster-security.ts'
 import { ChangeTimes, clusterStateSteps } from '../cluster-state.ts'
@@ -65,6 +66,8 @@ describe('ports on a public address', () => {
         .join()
     }
     const { database, site, relay } = publicPortKinds
+    assert.equal(textOf(site, { container: 'web', hostPort: '8080', containerPort: '80' }), '')
+    reader.register({ name: 'golden', services: [{ name: entryService }] })
     matchSnapshot({
       published: textOf(database, published),
       hostNetwork: textOf(database, { container: 'cache', hostPort: '6379', containerPort: '6379', network: 'host' }),

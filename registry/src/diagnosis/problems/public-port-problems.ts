@@ -5,16 +5,21 @@ import { publicPortAdvice, publicPortId, publicPortTitle } from '../../api/plugi
 import type { ClusterState, HostState } from '../cluster-state.ts'
 import { hostAddress } from '../links.ts'
 import { code } from '../phrase.ts'
+import { entryHosts } from '../sites.ts'
 import type { Problem } from './problem.ts'
 
 const kinds = Object.keys(publicPortKinds) as GuardedPort['kind'][]
 
-export const publicPortProblems = ({ hosts }: ClusterState): Problem[] => hosts.flatMap(problemsOn)
+export function publicPortProblems(state: ClusterState): Problem[] {
+  // Any other proxy may need the published port of a site.
+  const reported = kinds.filter((kind) => kind !== 'site' || entryHosts(state).length > 0)
+  return state.hosts.flatMap((host) => problemsOn(host, reported))
+}
 
-function problemsOn({ node, notices, isSilent }: HostState): Problem[] {
+function problemsOn({ node, notices, isSilent }: HostState, reported: typeof kinds): Problem[] {
   if (isSilent) return []
   return notices.flatMap((notice): Problem | [] => {
-    const kind = kinds.find((each) => publicPortKinds[each] === notice.kind)
+    const kind = reported.find((each) => publicPortKinds[each] === notice.kind)
     if (kind === undefined) return []
     const { container = '', project, hostPort = '', containerPort, protocol = 'tcp', network } = notice.facts
     const port = {

@@ -5,8 +5,8 @@ import { routeText } from 'registry/traefik-routes'
 import type { Labels } from 'rollcall-core/model/docker-shapes'
 import { listOf, union } from 'rollcall-core/model/lists'
 import { isOwnLabel } from '../settings/known-labels.ts'
-import { type ClaimConflict, type ContainerSettings, chosenNamesOf, type ForeignClaim } from './container-claims.ts'
-import { hasTakenName, hostLabel, proposedLabels } from './separated-labels.ts'
+import type { ClaimConflict, ContainerSettings, ForeignClaim } from './container-claims.ts'
+import { hasTakenName, ownCatalogNames, proposedLabels } from './separated-labels.ts'
 
 interface RefusedService {
   project: string
@@ -63,7 +63,7 @@ function separationAdvice({ project, service, settings, imageLabels, conflicts, 
   )
   const written = Object.fromEntries(own)
   const all = {
-    ...proposedLabels({ ...imageLabels, ...written }, others, project),
+    ...proposedLabels({ ...imageLabels, ...written }, { conflicts, others }, project),
     ...ownCatalogNames(project, settings, conflicts),
   }
   const proposed = Object.entries(all).filter(([key, value]) => key in written || imageLabels[key] !== value)
@@ -79,20 +79,6 @@ function separationAdvice({ project, service, settings, imageLabels, conflicts, 
     ...proposed.map(([key, value]) => `      - ${labelLine(key, value)}`),
     '',
   ]
-}
-
-/** A label overrides the variable of the same name, which the program in the container may need. */
-function ownCatalogNames(project: string, settings: ContainerSettings, conflicts: readonly ClaimConflict[]): Labels {
-  const taken = chosenNamesOf(settings).filter((name) =>
-    conflicts.some(({ own }) => own.kind === 'catalog' && own.name === name.toLowerCase()),
-  )
-  const variables = settings.env.map((line) => line.split(/=(.*)/s))
-  const renamed = [...variables, ...Object.entries(settings.labels)].flatMap(([key = '', value = '']) =>
-    /^SERVICE_(\d.*_)?NAME$/i.test(key) && taken.includes(value.trim())
-      ? [[key, `${hostLabel(project)}-${value.trim()}`]]
-      : [],
-  )
-  return Object.fromEntries(renamed)
 }
 
 function labelLine(key: string, value: string): string {

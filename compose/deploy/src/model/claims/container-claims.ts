@@ -16,14 +16,36 @@ export type ForeignClaim = Claim & { holder: string }
 
 export type ClaimConflict = Conflict<Claim, ForeignClaim>
 
+export interface ClaimDecision {
+  /** The conflicts that the claims would add. */
+  conflicts: ClaimConflict[]
+  /** Empty if no claim is new. */
+  others: readonly ForeignClaim[]
+}
+
 export const settingsOfService = ({ labels = {}, environment = {} }: ComposeService): ContainerSettings => ({
   labels,
   env: Object.entries(environment).map(([name, value]) => `${name}=${value ?? ''}`),
 })
 
-export function claimsOfContainer(settings: ContainerSettings): Claim[] {
+/** @param projectLabels those of all services of the project. A container also claims a middleware of these services that it names */
+export function claimsOfContainer(settings: ContainerSettings, projectLabels: readonly Labels[] = []): Claim[] {
   const tags = valuesOfSetting(settings, 'tags').flatMap(splitList)
-  return claimsOf({ ...settings.labels, ...labelsOfTags(tags) }, chosenNamesOf(settings))
+  const labels = { ...settings.labels, ...labelsOfTags(tags) }
+  const own = claimsOf(labels, chosenNamesOf(settings))
+  const named = Object.entries(labels).flatMap(([key, value]) =>
+    /^traefik\..*\.middlewares$/i.test(key)
+      ? value
+          .toLowerCase()
+          .split(',')
+          .map((name) => name.replace(/@(docker|swarm|consulcatalog)/, '').trim())
+      : [],
+  )
+  const isMiddleware = (claim: Claim, name: string): boolean => claim.kind === 'middlewares' && claim.name === name
+  const borrowed = named
+    .filter((name) => !own.some((claim) => isMiddleware(claim, name)))
+    .flatMap((name) => projectLabels.flatMap((each) => claimsOf(each)).find((claim) => isMiddleware(claim, name)) ?? [])
+  return [...own, ...borrowed]
 }
 
 /** The names in the catalog that `SERVICE_NAME` asks for. */

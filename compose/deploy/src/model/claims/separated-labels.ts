@@ -3,7 +3,7 @@ import { type Claim, claimsOf, conflictsBetween, serviceNamedBy } from 'registry
 import { settingOf, type TraefikElement, traefikElements } from 'registry/traefik-labels'
 import { priorityOf, ruleWithout } from 'registry/traefik-routes'
 import type { Labels } from 'rollcall-core/model/docker-shapes'
-import type { ClaimConflict, ForeignClaim } from './container-claims.ts'
+import { type ClaimConflict, type ClaimDecision, type ContainerSettings, chosenNamesOf } from './container-claims.ts'
 
 /** Matches no request. A router cannot be removed, because a container inherits the labels of its image. */
 const withheldRule = 'ClientIP(`0.0.0.0`)'
@@ -12,9 +12,9 @@ const withheldRule = 'ClientIP(`0.0.0.0`)'
 const priorityStep = 2
 
 /** The labels that a user can paste: with names of the project's own, a fitting priority, and an example of another host name. */
-export function proposedLabels(labels: Labels, others: readonly ForeignClaim[], project: string): Labels {
+export function proposedLabels(labels: Labels, { conflicts, others }: ClaimDecision, project: string): Labels {
   const conflictsOf = (each: Labels): ClaimConflict[] => conflictsBetween(claimsOf(each), others)
-  const named = withOwnNames(labels, conflictsOf(labels), project)
+  const named = withOwnNames(labels, conflicts, project)
   const withMovedRoutes = (claims: readonly Claim[]): Labels => {
     const moved = withOtherHosts(named, claims, project)
     return withPriorities(moved, conflictsOf(moved))
@@ -46,7 +46,43 @@ export function withheldLabels(labels: Labels, conflicts: readonly ClaimConflict
 export const hasTakenName = (labels: Labels, conflicts: readonly ClaimConflict[]): boolean =>
   traefikElements(labels).some((element) => isTaken(element, conflicts))
 
-export const hostLabel = (project: string): string => project.replace(/[_-]+/g, '-').replace(/-$/, '')
+/** A label overrides the variable of the same name, which the program in the container may need. */
+export function ownCatalogNames(
+  project: string,
+  settings: ContainerSettings,
+  conflicts: readonly ClaimConflict[],
+): Labels {
+  const taken = chosenNamesOf(settings).filter((name) =>
+    conflicts.some(({ own }) => own.kind === 'catalog' && own.name === name.toLowerCase()),
+  )
+  const variables = settings.env.map((line) => line.split(/=(.*)/s))
+  const renamed = [...variables, ...Object.entries(settings.labels)].flatMap(([key = '', value = '']) =>
+    /^SERVICE_(\d.*_)?NAME$/i.test(key) && taken.includes(value.trim())
+      ? [[key, `${hostLabel(project)}-${value.trim()}`]]
+      : [],
+  )
+  return Object.fromEntries(renamed)
+}
+
+/** Hides a container from Traefik, also if its settings have tags for Traefik. */
+export function hidingLabels({ labels, env }: ContainerSettings): Labels {
+  const settings = [...env.map((line) => line.split(/=(.*)/s)), ...Object.entries(labels)]
+  const tags = settings.flatMap(([key = '', value = '']) => {
+    if (!/^SERVICE_(\d.*_)?TAGS$/i.test(key)) return []
+    return [
+      [
+        key,
+        value
+          .split(/(?<!\\),/)
+          .filter((tag) => !/^\W*traefik\./i.test(tag))
+          .join(','),
+      ],
+    ]
+  })
+  return { ...Object.fromEntries(tags), 'traefik.enable': 'false' }
+}
+
+const hostLabel = (project: string): string => project.replace(/[_-]+/g, '-').replace(/-$/, '')
 
 const routersIn = (labels: Labels): TraefikElement[] => traefikElements(labels).filter(({ kind }) => kind === 'routers')
 
@@ -120,7 +156,9 @@ const isTaken = (
   )
 
 function withOwnNames(labels: Labels, conflicts: readonly ClaimConflict[], project: string): Labels {
-  const renamed = traefikElements(labels).filter((element) => isTaken(element, conflicts))
+  // Another container of the project may define a middleware.
+  const middlewares = conflicts.flatMap(({ own }) => (own.kind === 'middlewares' ? own : []))
+  const renamed = [...traefikElements(labels).filter((element) => isTaken(element, conflicts)), ...middlewares]
   const nameOf = (protocol: string, kind: string, name: string): string => {
     const plain = name.trim().replace(/@(docker|swarm|consulcatalog)$/, '')
     const isRenamed = renamed.some(

@@ -3,6 +3,8 @@
  * service already has the port on a public address, on any host. The container of a lost host counts only for its following ports,
  * because any other port gets a new address.
  */
+import { valuesOfSetting } from 'registrator/service-settings'
+import { proxyContainer } from 'registry/entry-point'
 import { type GuardedPort, guardedPortsOf, hasConsent, isPublicPort, type Program } from 'registry/guarded-ports'
 import { isWildcard } from 'registry/ip'
 import { listedPortsOf, requestedPortsOf } from 'registry/running-ports'
@@ -16,6 +18,7 @@ import { networksOf } from 'rollcall-core/model/placement/project-networks'
 import { labelledHostsOf } from 'rollcall-core/model/placement/requirements'
 import { newService } from 'rollcall-core/model/requested-project'
 import { HostAddresses } from '../../engine/host-addresses.ts'
+import { settingsOfService } from '../../model/claims/container-claims.ts'
 import { exposedPortsOf, tcpPortsIn } from '../../model/sites/http-ports.ts'
 import { imagesOfService } from '../../resources/images/project-images.ts'
 import type { ImageDetails } from '../../resources/images/versions.ts'
@@ -75,7 +78,7 @@ export async function addedPublicPorts(
     const wasPublic = present.some((each) => isSamePort(each, port) && isPublicPort(each, addresses.of(each.hosts)))
     if (wasPublic || (port.kind !== 'relay' && publicHosts.length === 0)) continue
     if (containers.length === 0 && (await isAnnounced(resources, state, port))) continue
-    if (port.kind === 'site' && !(await isPrivateRoute(resources, planned, port))) continue
+    if (port.kind === 'site' && !(await isPrivateRoute(resources, state, planned, port))) continue
     added.push({ ...port, publicHosts })
   }
   return added
@@ -88,6 +91,7 @@ export function projectOfRequest(project: string, name: string, request: Contain
   result.services[name] = {
     ...newService(result, request),
     labels: request.Labels,
+    environment: Object.fromEntries((request.Env ?? []).map((line) => line.split(/=(.*)/s))),
     command: [Entrypoint ?? [], Cmd ?? []].flat(),
     expose: Object.keys(ExposedPorts ?? {}),
   }
@@ -97,7 +101,6 @@ export function projectOfRequest(project: string, name: string, request: Contain
 interface ProgramSettings {
   Entrypoint?: string[] | string | null
   Cmd?: string[] | string | null
-  ExposedPorts?: Record<string, unknown> | null
 }
 
 /** The hosts replace a lost standby themselves, so each host counts that the label `rollcall.host` of all these services allows. */
@@ -177,12 +180,16 @@ async function isAnnounced({ networks }: Resources, { name }: ProjectState, port
   )
 }
 
-/** Whether Traefik would reach this port of the container without the published port. */
+/** Whether Rollcall's Traefik would reach this port of the container without the published port. */
 async function isPrivateRoute(
   resources: Resources,
+  { otherContainers }: ProjectState,
   { project, name, hosts }: PlannedService,
   port: GuardedPort,
 ): Promise<boolean> {
+  const hasTraefik = otherContainers.some(({ value }) => value.Names.includes(`/${proxyContainer}`))
+  const hasOwnAddress = valuesOfSetting(settingsOfService(project.services[name] ?? {}), 'ip').length > 0
+  if (!hasTraefik || hasOwnAddress) return false
   const { networks, privateNetworkHosts } = await resources.networks.survey()
   const isSpanning = networksOf({ project, networks }).some(
     ({ services, existing, localKey }) => services.includes(name) && (existing?.spansHosts ?? localKey === undefined),

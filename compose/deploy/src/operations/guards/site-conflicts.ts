@@ -1,6 +1,5 @@
 /** Keeps a project from taking the sites and the names of others. */
 import { isReservedName } from 'registry/reserved-names'
-import { claimsOf } from 'registry/traefik-claims'
 import { type Host, inspect } from 'rollcall-core/engine/hosts'
 import type { ContainerRequest, Labels } from 'rollcall-core/model/docker-shapes'
 import { composeIdentity } from 'rollcall-core/model/labels'
@@ -12,7 +11,7 @@ import {
   claimsOfContainer,
   settingsOfService,
 } from '../../model/claims/container-claims.ts'
-import { hasTakenName, withheldLabels } from '../../model/claims/separated-labels.ts'
+import { hasTakenName, hidingLabels, ownCatalogNames, withheldLabels } from '../../model/claims/separated-labels.ts'
 import type { ImageDetails } from '../../resources/images/versions.ts'
 import type { Resources } from '../../resources/resources.ts'
 import type { LockedProject } from '../projects/locked-project.ts'
@@ -28,10 +27,11 @@ export async function siteConflictObstacles(
   plan: CreationPlan,
   imageLabels: Labels = {},
 ): Promise<string[]> {
+  const projectLabels = Object.values(plan.model.project.services).map(({ labels = {} }) => labels)
   const services = claimingServices(plan).map(([service, settings]) => ({
     service,
     settings,
-    wanted: claimsOfContainer({ ...settings, labels: { ...imageLabels, ...settings.labels } }),
+    wanted: claimsOfContainer({ ...settings, labels: { ...imageLabels, ...settings.labels } }, projectLabels),
   }))
   // Outside of projects, containers with one name in the catalog are one service.
   const wanted = services.flatMap((each) => each.wanted).filter(({ kind }) => state.name !== '' || kind !== 'catalog')
@@ -72,18 +72,20 @@ export async function withholdSites(
   host: Host,
   request: ContainerRequest,
 ): Promise<string[]> {
-  const { conflicts } = await claims.request(claimsOf(request.Labels))
+  const env = request.Env ?? []
+  const conflictsOf = async (labels: Labels): Promise<ClaimConflict[]> =>
+    (await claims.request(claimsOfContainer({ labels, env }, claims.returningLabels))).conflicts
+  const conflicts = await conflictsOf(request.Labels)
   if (conflicts.length === 0) return []
   const { service = '' } = composeIdentity(request.Labels) ?? {}
   const image = await host.engine.find<ImageDetails>(`/images/${request.Image}/json`)
-  const labels = withheldLabels(request.Labels, conflicts, state.name)
-  // No label can remove a name that the image sets, and a new name may be taken too.
-  const isApart =
-    !hasTakenName(image?.Config?.Labels ?? {}, conflicts) &&
-    (await claims.request(claimsOf(labels))).conflicts.every(isHarmless)
-  request.Labels = isApart ? labels : { ...request.Labels, 'traefik.enable': 'false' }
+  const named = { ...request.Labels, ...ownCatalogNames(state.name, { labels: request.Labels, env }, conflicts) }
+  const labels = withheldLabels(named, conflicts, state.name)
+  // No label can rename what the image or a variable defines, and a new name may be taken too.
+  const isApart = !hasTakenName(image?.Config?.Labels ?? {}, conflicts) && (await conflictsOf(labels)).every(isHarmless)
+  request.Labels = isApart ? labels : { ...named, ...hidingLabels({ labels: named, env }) }
   const outcome = isApart
-    ? 'starts with Traefik names of its own, and takes no visitors from others'
+    ? 'starts with names of its own, and takes no visitors from others'
     : 'starts without its sites'
   const advice = 'Run "docker rollcall plan" to see how to resolve the conflict.'
   return [[...conflictSentences(service, conflicts), `${service} ${outcome}.`, advice].join(' ')]

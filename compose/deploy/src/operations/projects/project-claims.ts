@@ -3,21 +3,17 @@
  * so does a conflict that it had. Only a new claim costs requests.
  */
 import { type Claim, claimsOf, claimText, conflictsBetween } from 'registry/traefik-claims'
+import type { Labels } from 'rollcall-core/model/docker-shapes'
 import type { HostContainer } from 'rollcall-core/model/observed-record'
-import type { ClaimConflict, ForeignClaim } from '../../model/claims/container-claims.ts'
+import type { ClaimConflict, ClaimDecision, ForeignClaim } from '../../model/claims/container-claims.ts'
 import type { Resources } from '../../resources/resources.ts'
 import { earlierReservations, reserveClaims, withdrawReservation } from '../../store/claim-reservations.ts'
 import { surveyClaims } from './claim-survey.ts'
 import { containersOf, type ProjectState } from './project-state.ts'
 
-interface ClaimDecision {
-  /** The conflicts that the claims would add. */
-  conflicts: ClaimConflict[]
-  /** Empty if no claim is new. */
-  others: ForeignClaim[]
-}
-
 export class ProjectClaims {
+  /** The labels of the containers that a rollback or a restore brings back. */
+  readonly returningLabels: Labels[] = []
   readonly #resources: Resources
   readonly #project: string
   readonly #session: string | undefined

@@ -92,6 +92,9 @@ export async function applyRestore(
     const swap = await swapData(resources, deployment, plan, !isResumed && plan.recreations.length === 0)
     refusal = swap.refusal
     for (const { host, request } of plan.networks) await resources.networks.create(request, [host])
+    deployment.claims.returningLabels.push(
+      ...plan.recreations.flatMap(specificationsOf).map(({ request }) => request.Labels),
+    )
     for (const recreation of plan.recreations)
       await createContainers(resources, deployment, recreation, predecessors, plan)
     if (refusal === undefined) await options.rollback?.replaceContainers()

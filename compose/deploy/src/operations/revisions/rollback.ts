@@ -62,6 +62,8 @@ export async function applyRollback(
   const { state, files } = deployment
   const returning = plan.services.flatMap(({ service, stored }) => (stored ? service : []))
   passProtectionOn(state.record, returning)
+  const specifications = plan.services.flatMap(({ stored }) => stored?.revision.containers ?? [])
+  deployment.claims.returningLabels.push(...specifications.map(({ request }) => request.Labels))
   for (const rollback of plan.services) {
     const { service, stored, containers, policy, isRolling } = rollback
     const hostOf = (name: string): Host => deployment.reachableHost(name, service)
