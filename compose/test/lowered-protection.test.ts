@@ -64,6 +64,15 @@ describe('the protection of a project', function () {
       bench.file[name]!.labels = { ...bench.file[name]!.labels, ...labels }
   }
 
+  /** The previous release records no labels. */
+  async function forgetRecordedLabels(): Promise<void> {
+    const { kv } = bench.agent.client
+    const key = 'rollcall/deploy/projects/shop'
+    const stored = JSON.parse((await kv.text(key))!)
+    for (const service of Object.values<{ protectionLabels?: object }>(stored.services)) delete service.protectionLabels
+    await kv.put(key, JSON.stringify(stored))
+  }
+
   describe('without a former setting', () => {
     const cases: Record<string, { settings?: object; file?: ProjectFile }> = {
       'a forgotten override file': { settings: { failover: true, 'takeover-after': '30s', 'keep-backups': '1y' } },
@@ -250,6 +259,18 @@ describe('the protection of a project', function () {
     assert.equal(bench.stateOf('db'), 'db:1 running')
     assert.deepEqual(await protection(), { minutes: { db: 5 }, units: ['db'] })
   })
+
+  for (const cause of ['down', 'the loss of the host'])
+    it(`stays after a restore that follows ${cause}, if the record has no labels`, async () => {
+      bench.defaultFailover = true
+      await deploy(undefined, { db: { ...db, backup: '5m', labels: exclusive } })
+      await bench.expect('backup now shop')
+      if (cause === 'down') await bench.expect('compose down')
+      else bench.cutPower('host1')
+      await forgetRecordedLabels()
+      await bench.expect(cause === 'down' ? 'restore --yes shop' : 'restore --yes --host host3 shop')
+      assert.partialDeepStrictEqual((await record()).services.db?.protectionLabels, exclusive)
+    })
 
   describe('when the backup before an update fails', () => {
     const site = (version: number): ProjectFile => ({

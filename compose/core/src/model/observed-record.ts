@@ -57,9 +57,7 @@ export function observedRecord(
     for (const name of [wholeProject, identity.service]) delete record.discardedBackups?.[name]
     delete service.isLostWithBackups
     service.directory ??= identity.directory
-    const protectionLabels = protectionLabelsIn(container.Labels)
-    if (protectionLabels) service.protectionLabels = protectionLabels
-    else delete service.protectionLabels
+    service.protectionLabels = protectionLabelsIn(container.Labels)
     if (container.State === 'running') delete service.isStopped
     const ports = (container.Ports ?? []).flatMap(({ PublicPort, Type }) => (PublicPort ? `${PublicPort}/${Type}` : []))
     if (ports.length > 0) service.ports = union(ports).sort()

@@ -38,7 +38,10 @@ export interface ServiceRecord {
   defaultFailover?: boolean | undefined
   /** Set if `x-rollcall` gave the service failover when it was last deployed. */
   failoverSettings?: ServiceFailover | undefined
-  /** The labels for backups and failover of the service's newest container. They outlast that container. */
+  /**
+   * The labels for backups and failover of the service's newest container. They outlast that container. Empty if the container has no
+   * such label, and undefined if the labels are unknown, as in a record of the previous release.
+   */
   protectionLabels?: Labels | undefined
   /** The data of the service's definition and containers at the last `up`, by `DataItem.key`. */
   dataKeys?: string[] | undefined

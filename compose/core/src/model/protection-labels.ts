@@ -3,8 +3,7 @@ import { backupLabel } from './backups/backup-policy.ts'
 import type { Labels } from './docker-shapes.ts'
 import { failoverLabel, lossLabel } from './failover/failover-policy.ts'
 
-/** Undefined if there is no such label. */
-export function protectionLabelsIn(labels: Labels): Labels | undefined {
+export function protectionLabelsIn(labels: Labels): Labels {
   const entries = Object.entries(labels).filter(([name]) => [backupLabel, failoverLabel, lossLabel].includes(name))
-  return entries.length > 0 ? Object.fromEntries(entries.sort()) : undefined
+  return Object.fromEntries(entries.sort())
 }

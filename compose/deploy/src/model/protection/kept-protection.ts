@@ -16,8 +16,11 @@ import {
 
 /** Edits the labels of an old container. @param isReplica a replica cannot have failover of its own */
 export function keepProtection(today: Protection, labels: Labels, { isReplica }: { isReplica: boolean }): void {
+  const { protectionLabels } = today
+  // The old labels are the best knowledge of today's labels.
+  if (protectionLabels === undefined) return
   const keep = (name: string): void => {
-    const value = today.protectionLabels?.[name]
+    const value = protectionLabels[name]
     if (labels[name] === value) return
     if (value === undefined) delete labels[name]
     else labels[name] = value
