@@ -162,6 +162,15 @@ describe('the protection of a project', function () {
       assert.equal(errorCount, 0)
     })
 
+    it('accepts ROLLCALL_FAILOVER in place of the label "true", but not of "exclusive"', async () => {
+      bench.defaultFailover = true
+      const fenced = { labels: { 'rollcall.failover': 'exclusive' } }
+      await deploy(undefined, { mail: fenced, web: { labels: { 'rollcall.failover': 'true' } } })
+      await deploy(undefined, { mail: fenced, web: {} })
+      bench.file = { mail: {}, web: {} }
+      assertMentions(await refused(), 'rollcall.failover: "exclusive"')
+    })
+
     it('is kept through the context, also if the Compose file is unreadable', async () => {
       const throughContext = (isReadable: boolean): Promise<number> =>
         bench.command(

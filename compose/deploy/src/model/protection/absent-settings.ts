@@ -5,7 +5,7 @@ import { wholeProject } from 'rollcall-core/model/backups/backup-records'
 import { keepForText } from 'rollcall-core/model/backups/keep-backups'
 import { defaultKeepFor } from 'rollcall-core/model/backups/retention'
 import type { Labels } from 'rollcall-core/model/docker-shapes'
-import { failoverLabel, lossLabel } from 'rollcall-core/model/failover/failover-policy'
+import { failoverLabel, isExclusive, lossLabel } from 'rollcall-core/model/failover/failover-policy'
 import { unitsWith } from 'rollcall-core/model/failover/failover-records'
 import { defaultSettings, givesSetting, settingsOf } from 'rollcall-core/model/failover/project-settings'
 import type { ComposeProject } from 'rollcall-core/model/placement/compose-project'
@@ -102,8 +102,8 @@ function absentFailover(record: ProjectRecord, model: Model, change: Change): Ab
     return (model.defaultFailover ?? after.defaultFailover) !== undefined || unitsWith(record, formerName).length === 0
       ? undefined
       : { ...setting, former: { ROLLCALL_FAILOVER: '1' }, lower: { ROLLCALL_FAILOVER: '0' } }
-  // The variable applies only to services without data.
-  if (after.defaultFailover && before.protectionLabels?.[lossLabel] === undefined) return undefined
+  // The variable stands for the label "true", which has no fence.
+  if (after.defaultFailover && !isExclusive(before.protectionLabels)) return undefined
   const former = labelsIn(before.protectionLabels, [failoverLabel, lossLabel])
   return { ...setting, former, lower: { [failoverLabel]: '"false"' } }
 }
