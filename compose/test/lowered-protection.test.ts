@@ -171,6 +171,28 @@ describe('the protection of a project', function () {
       assertMentions(await refused(), 'rollcall.failover: "exclusive"')
     })
 
+    for (const [intention, minutes] of [
+      ['To keep', { db: 60 }],
+      ['To give', {}],
+    ] as const)
+      it(`refuses to remove the service that backs up the data of another, and accepts the lines "${intention}"`, async () => {
+        await deploy(undefined, { db, web: {}, dump: { ...db, backup: '1h' } })
+        bench.file = { db: { ...db }, web: {} }
+        await bench.expect('compose up -d')
+        const refusal = await refused()
+        matchSnapshot(refusal)
+        paste(refusal, intention)
+        if (intention === 'To keep') assertMentions(await refused(`${up} web`), 'Also name db in the command')
+        await bench.expect(up)
+        assert.deepEqual((await protection()).minutes, minutes)
+      })
+
+    it('accepts the removal of a service with backups that only reads the data of another', async () => {
+      await deploy(undefined, { db, dump: { volumes: ['rows:/rows:ro', 'dumps:/dumps'], backup: '1h' } })
+      bench.file = { db }
+      await bench.expect(up)
+    })
+
     it('is kept through the context, also if the Compose file is unreadable', async () => {
       const throughContext = (isReadable: boolean): Promise<number> =>
         bench.command(
@@ -247,6 +269,16 @@ describe('the protection of a project', function () {
       assert.deepEqual(await protection(), { minutes: { database: 15 }, units: [dataUnit] })
       assert.equal(bench.mirrorCopiesOn('host2').length, 1)
       assert.equal(keepForOf(bench.contextOf('host2').files, 'shop'), 366 * day)
+    })
+
+    it('stays for data whose backups belonged to a service that the revision lacks', async () => {
+      const today = { db, dump: { ...db, backup: '1h' } }
+      await deploy(undefined, { db })
+      await deploy(undefined, today)
+      await bench.expect('rollback --yes shop')
+      assert.deepEqual((await protection()).minutes, { db: 60 })
+      await deploy(undefined, today)
+      assert.deepEqual((await protection()).minutes, { dump: 60 })
     })
 
     it('ends with an up of the old file, if that file has an explicit value', async () => {

@@ -5,11 +5,13 @@ import type { AbsentSetting } from './absent-settings.ts'
 
 export function absenceRefusal(project: string, settings: readonly AbsentSetting[]): string {
   const names = union(settings.map(nameOf))
+  const unselected = settings.flatMap(({ service, removal }) => (removal?.isWriterSelected === false ? service : []))
   const losses = [...Map.groupBy(settings, ({ loss }) => loss)].map(([loss, own]) => lossText(loss, own))
   return [
     `project ${project} no longer sets ${listOf(names)}, which would ${listOf(losses)}. Check that no override file or variable is missing.`,
     'To keep the protection, set:',
     ...linesOf(settings, 'former'),
+    ...(unselected.length > 0 ? [`Also name ${listOf(unselected)} in the command.`] : []),
     'To give it up, set:',
     ...linesOf(settings, 'lower'),
     ...(['failover', 'backup'].every((key) => names.includes(`${settingsKey}.${key}`))
@@ -18,8 +20,9 @@ export function absenceRefusal(project: string, settings: readonly AbsentSetting
   ].join('\n')
 }
 
-function nameOf({ place, lower }: AbsentSetting): string {
+function nameOf({ place, lower, removal }: AbsentSetting): string {
   const [name] = Object.keys(lower)
+  if (removal) return `the label ${name} of the removed service ${removal.service}`
   return { key: `${settingsKey}.${name}`, label: `the label ${name}`, variable: `${name}` }[place]
 }
 

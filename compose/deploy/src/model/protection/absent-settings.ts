@@ -10,10 +10,10 @@ import { unitsWith } from 'rollcall-core/model/failover/failover-records'
 import { defaultSettings, givesSetting, settingsOf } from 'rollcall-core/model/failover/project-settings'
 import type { ComposeProject } from 'rollcall-core/model/placement/compose-project'
 import { replicaCountOf } from 'rollcall-core/model/placement/groups'
-import { dataMountsOf } from 'rollcall-core/model/placement/project-data'
 import { highestEpochOf, type ProjectRecord } from 'rollcall-core/model/project-record'
 import { defaultBackupOf, serviceDefaultsOf } from '../failover/service-defaults.ts'
 import {
+  backedUpDataOf,
   backupsOf,
   failoverSourceOf,
   hasBackupAssignment,
@@ -21,6 +21,7 @@ import {
   type Protection,
   recordedDataOf,
   renamedService,
+  writtenDataOf,
 } from './recorded-protection.ts'
 
 /** The values are in the syntax of their file. */
@@ -33,6 +34,8 @@ export interface AbsentSetting {
   former: Record<string, string>
   /** The settings that give the protection up. */
   lower: Record<string, string>
+  /** Set if the label belongs to another service, which the command removes. */
+  removal?: { service: string; isWriterSelected: boolean }
 }
 
 interface Model {
@@ -42,6 +45,7 @@ interface Model {
   defaultFailover?: boolean | undefined
   /** All services of the command, if the command is known. */
   services?: readonly string[] | undefined
+  removesOrphans?: boolean | undefined
 }
 
 interface Change {
@@ -56,7 +60,11 @@ interface Change {
 export function absentSettings(record: ProjectRecord, model: Model, services: readonly string[]): AbsentSetting[] {
   const changes = services.flatMap((service) => changeOf(record, model, service) ?? [])
   const failovers = changes.flatMap((change) => absentFailover(record, model, change) ?? [])
-  const backups = changes.flatMap((change) => absentBackups(record, model, change) ?? [])
+  const ownBackups = changes.flatMap((change) => absentBackups(record, model, change) ?? [])
+  const backups = [
+    ...ownBackups,
+    ...removedBackups(record, model).filter(({ service }) => !ownBackups.some((each) => each.service === service)),
+  ]
   const makesBackups =
     backups.length > 0 ||
     Object.keys(model.project.services).some((service) => backupsOf(protectionIn(record, model, service)))
@@ -128,10 +136,7 @@ function absentBackups(
   const data = writtenDataOf(model, service)
   const hasData = data.some((key) => recordedDataOf(record, formerName).includes(key))
   if (!hasData && !hasBackupAssignment(record, formerName)) return undefined
-  const covered = Object.keys(model.project.services)
-    .filter((other) => model.services?.includes(other) || hasBackupAssignment(record, other))
-    .filter((other) => backupsOf(protectionIn(record, model, other)))
-    .flatMap((other) => writtenDataOf(model, other))
+  const covered = coveredDataOf(record, model)
   if (hasData && data.every((key) => covered.includes(key))) return undefined
   const setting = { loss: 'backups', service } as const
   if (policy.isExplicit) {
@@ -142,6 +147,39 @@ function absentBackups(
   const former = { backup: defaultBackupOf(before) ?? intervalText(policy.interval) }
   return { ...setting, place: 'key', former, lower: { backup: 'off' } }
 }
+
+/** Finds the remaining services whose data only the label of a removed service has backed up. */
+function removedBackups(record: ProjectRecord, model: Model): AbsentSetting[] {
+  if (!model.removesOrphans) return []
+  const remaining = Object.keys(model.project.services)
+  const covered = coveredDataOf(record, model)
+  const removed = Object.entries(record.services).filter(
+    ([name, protection]) => !remaining.includes(name) && backupsOf(protection)?.isExplicit,
+  )
+  return remaining.flatMap((service): AbsentSetting | [] => {
+    const after = protectionIn(record, model, service)
+    const isTurnedOff = backupLabel in (after.protectionLabels ?? {}) && !backupsOf(after)
+    const uncovered = writtenDataOf(model, service).filter((key) => !covered.includes(key))
+    const found = removed.find(([name]) => backedUpDataOf(record, name).some((key) => uncovered.includes(key)))
+    if (isTurnedOff || found === undefined) return []
+    const [name, { protectionLabels }] = found
+    return {
+      loss: 'backups',
+      service,
+      place: 'label',
+      former: labelsIn(protectionLabels, [backupLabel]),
+      lower: { [backupLabel]: '"off"' },
+      removal: { service: name, isWriterSelected: model.services?.includes(service) ?? true },
+    }
+  })
+}
+
+/** The data that has backups after the command. */
+const coveredDataOf = (record: ProjectRecord, model: Model): string[] =>
+  Object.keys(model.project.services)
+    .filter((service) => model.services?.includes(service) || hasBackupAssignment(record, service))
+    .filter((service) => backupsOf(protectionIn(record, model, service)))
+    .flatMap((service) => writtenDataOf(model, service))
 
 function absentHistory(record: ProjectRecord, { project }: Model): AbsentSetting | undefined {
   const { keepBackups = defaultKeepFor } = record
@@ -155,11 +193,6 @@ function absentHistory(record: ProjectRecord, { project }: Model): AbsentSetting
     lower: { 'keep-backups': keepForText(defaultKeepFor) },
   }
 }
-
-const writtenDataOf = ({ project, directory }: Model, name: string): string[] =>
-  dataMountsOf(project, directory).flatMap(({ service, key, isWritable }) =>
-    service === name && isWritable ? key : [],
-  )
 
 const labelsIn = (labels: Labels = {}, names: readonly string[]): Record<string, string> =>
   Object.fromEntries(names.flatMap((name) => (name in labels ? [[name, JSON.stringify(labels[name])]] : [])))

@@ -1,17 +1,22 @@
 /** A rollback or a restore brings back old containers, whose labels must not lower today's protection. Pure. */
-import { backupLabel } from 'rollcall-core/model/backups/backup-policy'
+
+import type { Millis } from 'registry/model'
+import { backupLabel, intervalText } from 'rollcall-core/model/backups/backup-policy'
 import type { Labels } from 'rollcall-core/model/docker-shapes'
 import { failoverLabel, lossLabel } from 'rollcall-core/model/failover/failover-policy'
 import { serviceRecordIn } from 'rollcall-core/model/observed-record'
+import type { ComposeProject } from 'rollcall-core/model/placement/compose-project'
 import type { ProjectRecord } from 'rollcall-core/model/project-record'
 import { markAsEdited } from 'rollcall-core/model/revision'
 import {
-  backupsOf,
+  backedUpDataOf,
+  backupIntervalOf,
   failoverSourceOf,
   hasRecordedContainer,
   type Protection,
   recordedDataOf,
   renamedService,
+  writtenDataOf,
 } from './recorded-protection.ts'
 
 /** Edits the labels of an old container. @param isReplica a replica cannot have failover of its own */
@@ -28,8 +33,7 @@ export function keepProtection(today: Protection, labels: Labels, { isReplica }:
   }
   const source = failoverSourceOf(today)
   if (source === 'key' || (source !== undefined && !isReplica)) [failoverLabel, lossLabel].forEach(keep)
-  const intervalOf = (protection: Protection): number => backupsOf(protection)?.interval ?? Infinity
-  if (intervalOf({ ...today, protectionLabels: labels }) > intervalOf(today)) keep(backupLabel)
+  if (backupIntervalOf({ ...today, protectionLabels: labels }) > backupIntervalOf(today)) keep(backupLabel)
 }
 
 /**
@@ -50,4 +54,30 @@ export function passProtectionOn(record: ProjectRecord, returning: readonly stri
       protectionLabels,
     })
   }
+}
+
+/**
+ * Gives the backups of each removed service to the services that go on writing its data. Changes the record.
+ * @param revision the services that remain
+ */
+export function passBackupsOn(
+  record: ProjectRecord,
+  removed: readonly string[],
+  revision: { project: ComposeProject; directory: string },
+): void {
+  for (const name of removed) {
+    const interval = backupIntervalOf(serviceRecordIn(record, name))
+    const data = backedUpDataOf(record, name)
+    for (const service of Object.keys(revision.project.services))
+      if (writtenDataOf(revision, service).some((key) => data.includes(key)))
+        limitDefaultBackup(serviceRecordIn(record, service), interval)
+  }
+}
+
+/** Gives the service a default of this interval, unless the service has backups that are as frequent. */
+function limitDefaultBackup(protection: Protection, interval: Millis): void {
+  if (backupIntervalOf(protection) <= interval) return
+  protection.defaultBackup = intervalText(interval)
+  if (protection.failoverSettings)
+    protection.failoverSettings = { ...protection.failoverSettings, defaultBackup: undefined }
 }

@@ -1,7 +1,10 @@
 /** The backups and the failover that a service has today. The record tells both, also after `down` and for an unreachable host. Pure. */
+import type { Millis } from 'registry/model'
 import { type BackupPolicy, backupPolicyOf } from 'rollcall-core/model/backups/backup-policy'
 import { asksForOwnFailover, failoverLabel } from 'rollcall-core/model/failover/failover-policy'
 import { composeIdentity } from 'rollcall-core/model/labels'
+import type { ComposeProject } from 'rollcall-core/model/placement/compose-project'
+import { dataMountsOf } from 'rollcall-core/model/placement/project-data'
 import type { ProjectRecord, ServiceRecord } from 'rollcall-core/model/project-record'
 import { defaultBackupOf } from '../failover/service-defaults.ts'
 
@@ -12,6 +15,9 @@ export type Protection = Pick<
 
 export const backupsOf = (protection: Protection): BackupPolicy | undefined =>
   backupPolicyOf(protection.protectionLabels, defaultBackupOf(protection, protection.protectionLabels))
+
+/** Infinite without backups. */
+export const backupIntervalOf = (protection: Protection): Millis => backupsOf(protection)?.interval ?? Infinity
 
 /** The setting that asks for the failover. Undefined if the service has no failover. */
 export function failoverSourceOf(protection: Protection): 'label' | 'key' | 'variable' | undefined {
@@ -32,6 +38,26 @@ export function recordedDataOf(record: ProjectRecord, service: string): string[]
   const { volumes = [], paths = {} } = record.services[service] ?? {}
   return [...volumes.map((name) => `volume:${name}`), ...Object.keys(paths)]
 }
+
+/** The part of `recordedDataOf` that the service's own backups contain. They leave out a volume that the service only reads. */
+export function backedUpDataOf(record: ProjectRecord, service: string): string[] {
+  const assignments = Object.values(record.backups ?? {}).filter((each) => each.service === service)
+  return recordedDataOf(record, service).filter((key) => {
+    const [kind, name] = key.split(/:(.*)/s)
+    return assignments.some(
+      ({ mounts }) => kind !== 'volume' || (mounts?.some((each) => each.endsWith(`=${name}`)) ?? true),
+    )
+  })
+}
+
+/** The data that the definition of the service mounts for writing, by `DataItem.key`. */
+export const writtenDataOf = (
+  { project, directory }: { project: ComposeProject; directory: string },
+  name: string,
+): string[] =>
+  dataMountsOf(project, directory).flatMap(({ service, key, isWritable }) =>
+    service === name && isWritable ? key : [],
+  )
 
 /**
  * The service that had this data under another name.

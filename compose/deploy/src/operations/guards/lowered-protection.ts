@@ -19,7 +19,9 @@ export async function loweredProtectionObstacles(
   const services = Object.keys(plan.hosts)
   // An invalid value is refused with its own message, and a one-off container changes no setting.
   if (services.length === 0 || plan.model.isOneOff || settingsOf(plan.model.project).faults.length > 0) return []
-  const model = withContinuedBackups(plan.model, state.record)
+  // The removal of services was judged before the first container.
+  const removesOrphans = plan.model.removesOrphans && plan.request === undefined
+  const model = { ...withContinuedBackups(plan.model, state.record), removesOrphans }
   const labelled = absentSettings(state.record, model, services).filter(({ place }) => place === 'label')
   const project = { ...model.project, services: { ...model.project.services } }
   for (const { service } of labelled)

@@ -41,6 +41,8 @@ export interface ProjectModel {
   directory: string
   /** The services that the command may change, if the command is known. */
   services?: string[] | undefined
+  /** Whether the command removes the services that the project lacks. */
+  removesOrphans?: boolean | undefined
   /** Set if the command only runs a one-off container. */
   isOneOff?: boolean
   /** The result of `commitOf` when the project was read. */

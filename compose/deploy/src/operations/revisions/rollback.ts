@@ -11,7 +11,7 @@ import { isAnonymousVolume, serviceRecordIn } from 'rollcall-core/model/observed
 import { requestedMounts } from 'rollcall-core/model/requested-project'
 import type { ContainerSpecification } from 'rollcall-core/model/revision'
 import { keepHostname } from '../../model/hostnames.ts'
-import { passProtectionOn } from '../../model/protection/kept-protection.ts'
+import { passBackupsOn, passProtectionOn } from '../../model/protection/kept-protection.ts'
 import { namesIn } from '../../model/service-changes.ts'
 import type { UpdatePolicy } from '../../model/update-policy.ts'
 import { mayRollBack } from '../../model/update-policy.ts'
@@ -22,7 +22,7 @@ import type { ProjectWithFailover } from '../failover/project-failover.ts'
 import { untilReady } from '../updates/readiness.ts'
 import type { Replacement } from '../updates/replacement.ts'
 import { discard, replaceIdle, startFirst, stopFirst, withdraw } from '../updates/replacement.ts'
-import type { RollbackPlan, RollbackStep, ServiceRollback } from './rollback-plan.ts'
+import { modelOfRevision, type RollbackPlan, type RollbackStep, type ServiceRollback } from './rollback-plan.ts'
 
 type ProvidedImages = Map<RollbackStep, Map<string, ProvidedImage>>
 
@@ -60,8 +60,12 @@ export async function applyRollback(
   hostnames: ReadonlyMap<string, string> = new Map(),
 ): Promise<void> {
   const { state, files } = deployment
-  const returning = plan.services.flatMap(({ service, stored }) => (stored ? service : []))
-  passProtectionOn(state.record, returning)
+  const returning = new Map(
+    plan.services.flatMap(({ service, stored }) => (stored ? [[service, stored] as const] : [])),
+  )
+  const removed = plan.services.flatMap(({ service, stored }) => (stored ? [] : service))
+  passProtectionOn(state.record, [...returning.keys()])
+  if (removed.length > 0) passBackupsOn(state.record, removed, modelOfRevision(state.name, returning))
   const specifications = plan.services.flatMap(({ stored }) => stored?.revision.containers ?? [])
   deployment.claims.returningLabels.push(...specifications.map(({ request }) => request.Labels))
   for (const rollback of plan.services) {
