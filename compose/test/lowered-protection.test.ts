@@ -193,6 +193,21 @@ describe('the protection of a project', function () {
       await bench.expect(up)
     })
 
+    it('keeps the settings that have moved to labels until the containers have these labels', async () => {
+      const upWithoutRecreation = async (file: ProjectFile, settings?: object): Promise<void> => {
+        const model = { ...resolvedProject('shop', bench.directory, file), 'x-rollcall': settings }
+        assert.equal(await bench.runCompose(model, ['up', '-d', '--no-recreate'], async () => 0), 0)
+      }
+      bench.defaultFailover = true
+      await deploy({ backup: '1h' })
+      bench.defaultFailover = undefined
+      const web = { labels: { 'rollcall.failover': 'true' } }
+      await upWithoutRecreation({ db: { ...db, backup: '1h' }, web })
+      assert.deepEqual(await protection(), { minutes: { db: 60 }, units: ['web'] })
+      await upWithoutRecreation({ db, web }, { backup: 'off' })
+      assert.deepEqual((await protection()).minutes, {})
+    })
+
     it('is kept through the context, also if the Compose file is unreadable', async () => {
       const throughContext = (isReadable: boolean): Promise<number> =>
         bench.command(

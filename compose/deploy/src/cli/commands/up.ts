@@ -175,11 +175,12 @@ async function recordContainers(
   hasChanged: boolean,
 ): Promise<void> {
   const { state } = deployment
+  const keepsContainers = isSet(parsed, 'no-recreate')
   if (hasChanged) {
-    deployment.revisions.noteSuccess(local, !isSet(parsed, 'no-recreate'))
+    deployment.revisions.noteSuccess(local, !keepsContainers)
     await deployment.observe()
   }
-  for (const service of local.services) await deployment.backups.noteModel(service, local)
+  for (const service of local.services) await deployment.backups.noteModel(service, local, { keepsContainers })
   recordModes(deployment, local)
   deployment.retention.note(local, 'deployed')
   await context.volumes.confirmAdoption(
@@ -189,7 +190,7 @@ async function recordContainers(
     ),
   )
   warnOfUncoveredData(deployment, local)
-  await warnOfJobsLeftBehind(context, deployment, local, isSet(parsed, 'no-recreate') ? [] : local.services)
+  await warnOfJobsLeftBehind(context, deployment, local, keepsContainers ? [] : local.services)
 }
 
 function reportOutcome({ context }: UpCommand, state: ProjectState, { unprotectedServices }: DeploymentOutcome): void {

@@ -1,4 +1,4 @@
-/** A rollback or a restore brings back old containers, whose labels must not lower today's protection. Pure. */
+/** A rollback, a restore and `up --no-recreate` leave old containers, whose labels must not lower today's protection. Pure. */
 
 import type { Millis } from 'registry/model'
 import { backupLabel, intervalText } from 'rollcall-core/model/backups/backup-policy'
@@ -8,6 +8,7 @@ import { serviceRecordIn } from 'rollcall-core/model/observed-record'
 import type { ComposeProject } from 'rollcall-core/model/placement/compose-project'
 import type { ProjectRecord } from 'rollcall-core/model/project-record'
 import { markAsEdited } from 'rollcall-core/model/revision'
+import type { ServiceDefaults } from '../failover/service-defaults.ts'
 import {
   backedUpDataOf,
   backupIntervalOf,
@@ -72,6 +73,27 @@ export function passBackupsOn(
       if (writtenDataOf(revision, service).some((key) => data.includes(key)))
         limitDefaultBackup(serviceRecordIn(record, service), interval)
   }
+}
+
+/**
+ * A setting may have moved to a label that the container lacks, because the container was not recreated. Today's default then stays.
+ * @param defaults from the Compose file @param labels from the Compose file
+ */
+export function defaultsUntilRecreation(
+  today: Protection,
+  defaults: ServiceDefaults,
+  labels: Labels = {},
+): ServiceDefaults {
+  const { protectionLabels = {} } = today
+  const isPending = (name: string): boolean => name in labels && !(name in protectionLabels)
+  const kept = { ...defaults, protectionLabels }
+  if (isPending(failoverLabel)) {
+    kept.defaultFailover ??= today.defaultFailover
+    kept.failoverSettings ??= today.failoverSettings
+  }
+  if (isPending(backupLabel)) limitDefaultBackup(kept, backupIntervalOf(today))
+  const { defaultBackup, defaultFailover, failoverSettings } = kept
+  return { defaultBackup, defaultFailover, failoverSettings }
 }
 
 /** Gives the service a default of this interval, unless the service has backups that are as frequent. */

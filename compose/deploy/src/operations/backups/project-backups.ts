@@ -27,6 +27,7 @@ import {
   serviceDefaultsOf,
 } from '../../model/failover/service-defaults.ts'
 import { withContinuedBackups } from '../../model/protection/continued-backups.ts'
+import { defaultsUntilRecreation } from '../../model/protection/kept-protection.ts'
 import { changeSettings, readSettings, settingsVersion } from '../../resources/backups/backup-settings.ts'
 import { imagesLabel, namedUsesOf, withVersion } from '../../resources/images/image-uses.ts'
 import { keptNameOf } from '../../resources/images/kept-images.ts'
@@ -64,15 +65,17 @@ export class ProjectBackups {
     this.#formerContainers = containersOf(deployment.state)
   }
 
-  /** Call when a service is deployed from its Compose file. */
-  async noteModel(service: string, model: ProjectModel): Promise<void> {
+  /** Call when a service is deployed from its Compose file. @param keepsContainers the command has recreated no container */
+  async noteModel(service: string, model: ProjectModel, { keepsContainers = false } = {}): Promise<void> {
     const { state } = this.#deployment
     for (const [name, other] of Object.entries(state.record.services))
       if (!Object.hasOwn(model.project.services, name)) delete other.isLostWithBackups
     const record = state.record.services[service]
     if (record === undefined) return
     const wasRecorded = hasRecordedMirrorDefault(state.record)
-    Object.assign(record, serviceDefaultsOf(withContinuedBackups(model, state.record), service))
+    const defaults = serviceDefaultsOf(withContinuedBackups(model, state.record), service)
+    const labels = model.project.services[service]?.labels
+    Object.assign(record, keepsContainers ? defaultsUntilRecreation(record, defaults, labels) : defaults)
     this.#beginsMirrorDefault ||=
       leavesBackupsToFailover(model.project) && !wasRecorded && hasRecordedMirrorDefault(state.record)
   }
