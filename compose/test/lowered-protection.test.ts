@@ -5,7 +5,9 @@ import { dataUnit } from 'registry/ownership'
 import { keepForOf } from 'rollcall-recovery/upkeep/project-retention'
 import { assertMentions } from '../../test/mentions.ts'
 import { matchSnapshot } from '../../test/snapshot.ts'
+import { parseComposeArguments } from '../deploy/src/cli/commands/compose-arguments.ts'
 import { previewProject } from '../deploy/src/cli/commands/plan.ts'
+import { placeAndAnnounce } from '../deploy/src/cli/commands/project-checks.ts'
 import { modelWith } from '../deploy/src/proxy/variables.ts'
 import { resourcesOf } from '../deploy/src/resources/resources.ts'
 import { advisedSettings } from './advice.ts'
@@ -363,6 +365,36 @@ describe('the protection of a project', function () {
       await deploy({ backup: '2h' }, site(1))
       assert.equal(bench.stateOf('web'), 'app:1 running')
     })
+
+    it('prints the words of the command, also if the need for a backup shows only at the creation of a container', async () => {
+      breakBackups()
+      const output = await bench.run(() =>
+        bench.command(async (_client, context) => {
+          const local = { ...modelWith(project(), bench.directory, {}), services: ['web'], removesOrphans: false }
+          const parsed = parseComposeArguments(['-p', 'shop', 'create', 'web'])
+          return context.deployments.change('shop', async (deployment) => {
+            await placeAndAnnounce(context, deployment, local, parsed)
+            const announced = context.deployments.announcement!
+            const services = { ...announced.project.services, web: { image: 'db:2' } }
+            await assert.rejects(
+              deployment.backups.updates.beforeChange({ ...announced, project: { ...announced.project, services } }),
+              /ROLLCALL_REQUIRE_BACKUP=0 docker rollcall compose -p shop create web$/,
+            )
+            return 0
+          })
+        }),
+      )
+      assert.equal(output, 0)
+    })
+
+    for (const line of ['compose up -d --no-recreate', 'compose scale web=2'])
+      it(`lets "${line}" add a replica after a rollback`, async () => {
+        await deploy({ backup: '1h' }, site(2))
+        await bench.expect('rollback --yes shop')
+        breakBackups()
+        bench.file.web = { host: 'host3', keys: { deploy: { replicas: 2 } } }
+        assertMentions(await bench.expect(line), 'The update continues')
+      })
 
     it('stops the update while the receiver is down, until that host is abandoned', async () => {
       const { receiver } = (await record()).backups!['shop.db']!

@@ -54,7 +54,7 @@ export class Preparation {
       if (withImages && !keepsContainers)
         await this.#onEachHost(services, (host, names) => this.#provideBuiltImages(host, names))
       const { updates } = deployment.backups
-      if (withImages && !keepsContainers) await updates.beforeUp(this.#local, this.#parsed.words)
+      if (withImages && !keepsContainers) await updates.beforeUp(this.#local)
       const labelsOf = (name: string): Labels[] =>
         deployment.state.containers
           .map(({ container }) => container.Labels)

@@ -45,13 +45,15 @@ export async function placeAndAnnounce(
 ): Promise<PlacedProject> {
   await deployment.planner.countContainers(local)
   const scales = scaleOptions(parsed, local)
-  const model = { ...local, isOneOff: parsed.command === 'run' }
+  const keepsContainers = parsed.command === 'scale' || isSet(parsed, 'no-recreate')
+  const announced = { ...local, words: parsed.words, ...(keepsContainers && { requiresBackup: false }) }
+  const model = { ...announced, isOneOff: parsed.command === 'run' }
   const { placed, standbys } = await checkedPlacement(context, deployment, model, parsed.command)
   const hosts = hostsOf(placed, local.services)
   const preparation = new Preparation(context, model, parsed, hosts)
   await preparation.check(deployment)
   await deployment.revisions.storeFirst()
-  context.deployments.announcement = { ...local, hosts, prepare: () => preparation.run({ withImages: true }) }
+  context.deployments.announcement = { ...announced, hosts, prepare: () => preparation.run({ withImages: true }) }
   return { preparation, scales, standbys }
 }
 

@@ -32,20 +32,19 @@ export class UpdateMarks {
 
   /**
    * Call when Compose has built and pulled the images. Does nothing unless an image changes.
-   * @param words those after `docker rollcall compose`
    * @throws Refusal if the backup fails
    */
-  async beforeUp(model: ProjectModel, words: readonly string[]): Promise<void> {
+  async beforeUp(model: ProjectModel): Promise<void> {
     if (!this.#deployment.state.record.backups) return
     const changed = await this.#changedServices(model)
     if (changed.length === 0) return
-    this.#marking ??= this.#prepare(model, changed, words)
+    this.#marking ??= this.#prepare(model, changed)
     await this.#marking
   }
 
   /** Only the first call has an effect. @param model undefined to make a backup in any case @throws Refusal if the backup fails */
   beforeChange(model: ProjectModel | undefined): Promise<void> {
-    this.#marking ??= this.#prepare(model, undefined, ['up', '-d'])
+    this.#marking ??= this.#prepare(model, undefined)
     return this.#marking
   }
 
@@ -59,11 +58,7 @@ export class UpdateMarks {
   }
 
   /** @param known the result of `#changedServices`, if the caller has it */
-  async #prepare(
-    model: ProjectModel | undefined,
-    known: readonly string[] | undefined,
-    words: readonly string[],
-  ): Promise<void> {
+  async #prepare(model: ProjectModel | undefined, known: readonly string[] | undefined): Promise<void> {
     const { state } = this.#deployment
     if (state.record.backups === undefined) return
     const changed = known ?? (model && (await this.#changedServices(model)))
@@ -71,6 +66,8 @@ export class UpdateMarks {
       // The return of a lost container is no update.
       const isUpdate = changed?.some((name) => !state.record.services[name] || containersOf(state, name).length > 0)
       const isRequired = (isUpdate ?? true) && model?.requiresBackup !== false
+      // The Docker context does not tell the command.
+      const words = model?.words ?? ['up', '-d']
       this.copyingHosts.push(...(await backUpBeforeUpdate(this.#resources, this.#deployment, { isRequired, words })))
     }
     await this.#mark().catch((error) =>

@@ -55,8 +55,10 @@ export interface ProjectModel {
   defaultBackup?: string | undefined
   /** The value of ROLLCALL_FAILOVER. */
   defaultFailover?: boolean | undefined
-  /** False if ROLLCALL_REQUIRE_BACKUP lets an update begin although its backup has failed. */
+  /** False if the command updates no container, or if ROLLCALL_REQUIRE_BACKUP lets an update begin although its backup has failed. */
   requiresBackup?: boolean | undefined
+  /** The words after `docker rollcall compose`, if the command is known. */
+  words?: readonly string[] | undefined
 }
 
 export class ProjectPlanner {
