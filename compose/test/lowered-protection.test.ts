@@ -298,6 +298,16 @@ describe('the protection of a project', function () {
       assert.deepEqual((await protection()).minutes, { dump: 60 })
     })
 
+    it('stays for a revision that was pinned to one host, with its mirror', async () => {
+      await deploy(undefined, { db: { ...db, host: 'host1' } })
+      await deploy({ failover: true }, { db: next })
+      await bench.untilRoles('host1 host2 armed')
+      await bench.expect('rollback --yes shop')
+      assert.equal(bench.stateOf('db'), 'db:1 running')
+      assert.deepEqual(await protection(), { minutes: { db: 15 }, units: [dataUnit] })
+      assert.equal(bench.mirrorCopiesOn('host2').length, 1)
+    })
+
     it('ends with an up of the old file, if that file has an explicit value', async () => {
       const former = { db: { ...db, backup: 'off' } }
       await deploy(undefined, former)

@@ -3,6 +3,7 @@
 import { createWithNetworks, injectFiles } from 'rollcall-core/engine/container-creation'
 import type { ContainerOnHost, Host } from 'rollcall-core/engine/hosts'
 import type { ContainerRequest, CreatedContainer } from 'rollcall-core/model/docker-shapes'
+import { unitsWith } from 'rollcall-core/model/failover/failover-records'
 import { serviceRecordIn } from 'rollcall-core/model/observed-record'
 import { bindFollowingPorts } from 'rollcall-core/model/placement/following-ports'
 import type { ContainerSpecification } from 'rollcall-core/model/revision'
@@ -60,7 +61,10 @@ export async function createFromSpecification(
   await provideShares(resources, deployment, host, specification)
   const request = await requestOn(deployment, specification, host, provideImage)
   edit?.(request)
-  keepProtection(serviceRecordIn(state.record, service), request.Labels, { isReplica: replicaLabel in request.Labels })
+  keepProtection(serviceRecordIn(state.record, service), request.Labels, {
+    isReplica: replicaLabel in request.Labels,
+    isInFailoverUnit: unitsWith(state.record, service).length > 0,
+  })
   await withholdExposure(resources, deployment, host, request)
   if (!overlapsPredecessor) serviceRecordIn(state.record, service).replicas[number] = host.name
   await deployment.save()

@@ -106,8 +106,9 @@ export function requirementsOf(
   return requirements
 }
 
-export const labelledHostsOf = ({ labels }: ComposeService): string[] =>
-  labels?.['rollcall.host']?.match(/[^,\s]+/g) ?? []
+export const pinLabel = 'rollcall.host'
+
+export const labelledHostsOf = ({ labels }: ComposeService): string[] => labels?.[pinLabel]?.match(/[^,\s]+/g) ?? []
 
 export function architecturesOf({ project, architectures }: PlacementInput, name: string): string[] | undefined {
   const platform = project.services[name]?.platform?.split('/')[1]

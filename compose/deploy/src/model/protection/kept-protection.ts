@@ -6,6 +6,7 @@ import type { Labels } from 'rollcall-core/model/docker-shapes'
 import { failoverLabel, lossLabel } from 'rollcall-core/model/failover/failover-policy'
 import { serviceRecordIn } from 'rollcall-core/model/observed-record'
 import type { ComposeProject } from 'rollcall-core/model/placement/compose-project'
+import { pinLabel } from 'rollcall-core/model/placement/requirements'
 import type { ProjectRecord } from 'rollcall-core/model/project-record'
 import { markAsEdited } from 'rollcall-core/model/revision'
 import type { ServiceDefaults } from '../failover/service-defaults.ts'
@@ -21,7 +22,11 @@ import {
 } from './recorded-protection.ts'
 
 /** Edits the labels of an old container. @param isReplica a replica cannot have failover of its own */
-export function keepProtection(today: Protection, labels: Labels, { isReplica }: { isReplica: boolean }): void {
+export function keepProtection(
+  today: Protection,
+  labels: Labels,
+  { isReplica, isInFailoverUnit }: { isReplica: boolean; isInFailoverUnit: boolean },
+): void {
   const { protectionLabels } = today
   // The old labels are the best knowledge of today's labels.
   if (protectionLabels === undefined) return
@@ -33,7 +38,11 @@ export function keepProtection(today: Protection, labels: Labels, { isReplica }:
     markAsEdited(labels)
   }
   const source = failoverSourceOf(today)
-  if (source === 'key' || (source !== undefined && !isReplica)) [failoverLabel, lossLabel].forEach(keep)
+  if (source === 'key' || (source !== undefined && !isReplica)) {
+    for (const name of [failoverLabel, lossLabel]) keep(name)
+    // An old choice of hosts could leave no host for the standby. The variable gives failover only to some services.
+    if (source !== 'variable' || isInFailoverUnit) keep(pinLabel)
+  }
   if (backupIntervalOf({ ...today, protectionLabels: labels }) > backupIntervalOf(today)) keep(backupLabel)
 }
 
