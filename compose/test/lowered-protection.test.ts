@@ -210,6 +210,33 @@ describe('the protection of a project', function () {
       assert.deepEqual((await protection()).minutes, {})
     })
 
+    describe('beside an exclusive service', () => {
+      beforeEach(async () => {
+        await deploy({ failover: true }, { db, mail: { volumes: ['mail:/mail'], labels: exclusive } })
+        bench.settings = undefined
+      })
+
+      it('accepts the lines that keep the protection', async () => {
+        const refusal = await refused()
+        matchSnapshot(refusal.slice(refusal.indexOf('project shop no longer')))
+        paste(refusal, 'To keep')
+        await bench.expect(up)
+        assert.deepEqual(await protection(), { minutes: { db: 2, mail: 2 }, units: [dataUnit, 'mail'] })
+      })
+
+      it('accepts the lines that give the protection up', async () => {
+        paste(await refused(), 'To give')
+        await bench.expect(up)
+        assert.deepEqual(await protection(), { minutes: { mail: 2 }, units: ['mail'] })
+      })
+
+      it('accepts "failover: false" alone', async () => {
+        bench.settings = { failover: false }
+        await bench.expect(up)
+        assert.deepEqual(await protection(), { minutes: { db: 2, mail: 2 }, units: ['mail'] })
+      })
+    })
+
     it('is kept through the context, also if the Compose file is unreadable', async () => {
       const throughContext = (isReadable: boolean): Promise<number> =>
         bench.command(

@@ -34,6 +34,8 @@ export interface AbsentSetting {
   former: Record<string, string>
   /** The settings that give the protection up. */
   lower: Record<string, string>
+  /** Whether the service still asks for a failover that starts from these backups. */
+  isNeededForFailover?: boolean
   /** Set if the label belongs to another service, which the command removes. */
   removal?: { service: string; isWriterSelected: boolean }
 }
@@ -138,7 +140,7 @@ function absentBackups(
   if (!hasData && !hasBackupAssignment(record, formerName)) return undefined
   const covered = coveredDataOf(record, model)
   if (hasData && data.every((key) => covered.includes(key))) return undefined
-  const setting = { loss: 'backups', service } as const
+  const setting = { loss: 'backups', service, isNeededForFailover: isExclusive(after.protectionLabels) } as const
   if (policy.isExplicit) {
     const former = labelsIn(before.protectionLabels, [backupLabel])
     return { ...setting, place: 'label', former, lower: { [backupLabel]: '"off"' } }

@@ -19,6 +19,7 @@ import { chooseStandbys, type StandbyChoice } from '../../model/failover/standby
 import { describeUnits, type UnitDescription } from '../../model/failover/unit-description.ts'
 import { serviceSettingsOf } from '../../model/failover/unit-members.ts'
 import { obstacleText } from '../../model/failover/unit-obstacles.ts'
+import { withContinuedBackups } from '../../model/protection/continued-backups.ts'
 import type { RecoveryHosts } from '../../resources/backups/recovery-hosts.ts'
 import { readClusterLoad } from '../../resources/cluster-load.ts'
 import type { Resources } from '../../resources/resources.ts'
@@ -104,9 +105,10 @@ export async function plannedStandbys(
   selected: readonly string[],
   placed: Record<string, ServicePlacement>,
 ): Promise<UnitChoice[]> {
+  const continued = withContinuedBackups(model, state.record)
   const services = new Map<string, ServiceDefaults>()
   for (const [name, { labels }] of Object.entries(model.project.services)) {
-    const defaults = serviceDefaultsOf(model, name)
+    const defaults = serviceDefaultsOf(continued, name)
     const isPresent = selected.includes(name) || containersOf(state, name).length > 0
     if (
       defaults.failoverSettings
