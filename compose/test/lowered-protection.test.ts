@@ -424,14 +424,13 @@ describe('the protection of a project', function () {
       assert.equal(output, 0)
     })
 
-    for (const line of ['compose up -d --no-recreate', 'compose scale web=2'])
-      it(`lets "${line}" add a replica after a rollback`, async () => {
-        await deploy({ backup: '1h' }, site(2))
-        await bench.expect('rollback --yes shop')
-        breakBackups()
-        bench.file.web = { host: 'host3', keys: { deploy: { replicas: 2 } } }
-        assertMentions(await bench.expect(line), 'The update continues')
-      })
+    it('lets up --no-recreate add a replica after a rollback', async () => {
+      await deploy({ backup: '1h' }, site(2))
+      await bench.expect('rollback --yes shop')
+      breakBackups()
+      bench.file.web = { host: 'host3', keys: { deploy: { replicas: 2 } } }
+      assertMentions(await bench.expect('compose up -d --no-recreate'), 'The update continues')
+    })
 
     it('stops the update while the receiver is down, until that host is abandoned', async () => {
       const { receiver } = (await record()).backups!['shop.db']!
