@@ -1,5 +1,6 @@
 /** A second project serves the path /wiki from an internal network, which at first only host2 has. */
 import assert from 'node:assert/strict'
+import { assertMentions } from '../../mentions.ts'
 import { Project } from '../deploy/project.ts'
 import { program } from '../deploy/proxied-site.ts'
 import { addresses, type HostName, names, until } from '../hosts.ts'
@@ -96,9 +97,26 @@ export function privateSiteTests(cluster: EntryCluster): void {
     assert.deepEqual(wiki.layout(), { db: 'host2', web: 'host1' })
   })
 
-  it('is also served through a published port', async () => {
+  it('keeps its visitors when a staging copy has the same labels, until the copy has the advised labels', async () => {
+    const staging = new Project(cluster, 'staging')
+    staging.write('compose.yml', { services: { web: { ...server, labels, environment: { VERSION: 'staging' } } } })
+    const refusal = await staging.refused('up -d')
+    assertMentions(refusal, `${siteName}/wiki`, 'project wiki')
+    assert.deepEqual(staging.containers(), [])
+    const [advice = ''] = /^services:\n( .*\n?)+/m.exec(refusal) ?? []
+    const rule = `Host(\`${siteName}\`) && PathPrefix(\`/staging\`)`
+    staging.write('compose.override.yml', advice.replace(/Host\(.*\)/, rule))
+    await staging.compose('up -d')
+    await until('Traefik serves the copy', () => cluster.visit('/staging').stdout === 'staging')
+    for (let visit = 0; visit < 4; visit++) assert.equal(cluster.visit('/wiki').stdout, '3')
+    await staging.compose('down')
+  })
+
+  it('is served at its private address although it publishes its port', async () => {
     await wiki.compose('down')
     await deploy('4', 'host2', ['8000'])
+    const address = hosts.type('host2', "docker inspect --format '{{.NetworkSettings.Networks.wiki_default.IPAddress}}' wiki-web-1")
+    assertMentions(cluster.network.registry('host1', 'services wiki-web').output, `${address}:8000`)
     await wiki.compose('down')
     await cluster.untilServing()
   })
