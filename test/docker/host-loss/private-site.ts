@@ -115,7 +115,10 @@ export function privateSiteTests(cluster: EntryCluster): void {
   it('is served at its private address although it publishes its port', async () => {
     await wiki.compose('down')
     await deploy('4', 'host2', ['8000'])
-    const address = hosts.type('host2', "docker inspect --format '{{.NetworkSettings.Networks.wiki_default.IPAddress}}' wiki-web-1")
+    const address = hosts.type(
+      'host2',
+      "docker inspect --format '{{.NetworkSettings.Networks.wiki_default.IPAddress}}' wiki-web-1",
+    )
     assertMentions(cluster.network.registry('host1', 'services wiki-web').output, `${address}:8000`)
     await wiki.compose('down')
     await cluster.untilServing()
