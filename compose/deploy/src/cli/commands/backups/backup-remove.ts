@@ -130,7 +130,6 @@ function removalTable(chosen: readonly Backup[]): string {
   return table([['SERVICE', 'TIME', 'ARRIVED', 'STORED ON', 'NOTE'], ...rows])
 }
 
-/** @param backups the newest first */
 /** This cluster's backups, by repository. */
 function seriesOf(backups: readonly Backup[]): Backup[][] {
   const own = backups.filter(({ otherCluster }) => otherCluster === undefined)
@@ -149,6 +148,7 @@ function requireRemainingBackups(backups: readonly Backup[], chosen: readonly Ba
     )
 }
 
+/** @param backups the newest first */
 function warningsOf(backups: readonly Backup[], chosen: readonly Backup[]): string[] {
   const deleted = copiesOf(chosen)
   return seriesOf(backups).flatMap((series) => {
