@@ -81,7 +81,7 @@ const hasOwnTraefik = (state: ClusterState, project: string): boolean =>
     (each) => each.project === project && each.containers.some(({ image }) => isTraefikImage(image)),
   )
 
-const httpsAdvice = phrase`Remove the router's labels for TLS, or run ${code('docker rollcall init --https EMAIL')} with your hosts.`
+const httpsAdvice = phrase`Remove the router's labels for TLS, or run ${code('docker rollcall init --https EMAIL USER@HOST...')} with your hosts.`
 
 function detailOf(state: ClusterState, { subject: router, reason, facts }: Notice): Phrase {
   const labelOf = (property: string, value: string) => code(`traefik.http.routers.${router}.${property}=${value}`)

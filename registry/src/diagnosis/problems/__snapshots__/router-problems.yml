@@ -7,7 +7,7 @@ a router that Traefik rejects replaces the advice on DNS if its certificate reso
 a router that Traefik rejects has the correct form of a label that Traefik loads without serving the site:
   - - Traefik cannot use the router wiki of wiki-app. The rule has Host(`wiki.test:80`), which matches no request. Set the label traefik.http.routers.wiki.rule=Host(`wiki.test`). $ docker rollcall compose up -d
     - Traefik cannot use the router wiki of wiki-app. The router has only the entry point web, which redirects to HTTPS. Set the label traefik.http.routers.wiki.entrypoints=websecure. $ docker rollcall compose up -d
-    - Traefik cannot use the router wiki of wiki-app. The router needs HTTPS, which Traefik does not serve. Remove the router's labels for TLS, or run docker rollcall init --https EMAIL with your hosts. $ docker rollcall compose up -d
+    - Traefik cannot use the router wiki of wiki-app. The router needs HTTPS, which Traefik does not serve. Remove the router's labels for TLS, or run docker rollcall init --https EMAIL USER@HOST... with your hosts. $ docker rollcall compose up -d
 a router that Traefik rejects leads to Traefik's log if Traefik has dropped the router:
   - - Traefik cannot use the router wiki of wiki-app. Traefik drops all routers of a container that has an invalid label, and a router that two containers define differently. host2$ docker logs --tail 1000 rollcall-traefik 2>&1 | grep -i -e wiki -e wiki-app
 a router with TLS but without a certificate resolver is named as the cause of a missing certificate:
