@@ -31,6 +31,7 @@ for (const release of composeReleases)
     beforeEach(async () => {
       bench = new ProjectBench()
       bench.addresses = { host1: '203.0.113.10', host2: '203.0.113.11', host3: '203.0.113.12' }
+      bench.startTraefik('host1')
       const lists = { nameservers: [], ranges: [], projects: [], parts: [], routed: [], claims: [], forwarded: [] }
       const Meta = networksMeta({ ...lists, mtu: 1420, forwardsPorts: true })
       const Service = { ID: 'rollcall-network-0', Service: 'rollcall-network', Meta }

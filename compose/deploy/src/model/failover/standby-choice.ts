@@ -21,6 +21,8 @@ export interface StandbyQuestion {
   capable: readonly string[]
   /** The hosts of the previous release. */
   outdatedHosts?: readonly string[]
+  /** The host that the user has named as the standby. */
+  target?: string | undefined
 }
 
 export interface StandbyChoice {
@@ -78,8 +80,9 @@ export function chooseStandbys(question: StandbyQuestion): StandbyChoice {
   const hosts = others.filter((host) => obstacleOn(host) === undefined)
   const hasFiles = (host: string): boolean =>
     requirements.every(({ kind, hosts }) => kind !== 'files' || hosts.includes(host))
-  // If no other host has the owner's files, the preparation of the standby says what to copy.
-  if (hasFiles(owner) && hosts.some(hasFiles)) return { ...choice, hosts: hosts.filter(hasFiles) }
+  // If the target or all other hosts lack the owner's files, the preparation of the standby says what to copy.
+  if (hasFiles(owner) && hosts.some(hasFiles))
+    return { ...choice, hosts: hosts.filter((host) => hasFiles(host) || host === question.target) }
   if (hosts.length > 0 || awaitsHosts) return { ...choice, hosts }
   return refusal(
     `no second host suits it: ${union(others.map(obstacleOn)).join('; ')}. Add, undrain or allow another host`,

@@ -58,10 +58,11 @@ export async function standbyChoices(
   let load: Promise<ClusterLoad> | undefined
   for (const unit of describeUnits(input, services)) {
     const { service, members, hasSpare } = unit
-    const choice = chooseStandbys({ input, unit, voters: voters.length, capable, outdatedHosts })
+    const target = targets?.get(service)
+    const choice = chooseStandbys({ input, unit, voters: voters.length, capable, outdatedHosts, target })
     if (choice.isInherent && unit.isOptional) continue
     const former = [
-      targets?.get(service),
+      target,
       record.failovers?.[service]?.standby,
       ...members.map((name) => record.backups?.[`${input.project.name}.${name}`]?.receiver?.name),
       ...(record.failovers?.[service]?.preparedHosts ?? []),
