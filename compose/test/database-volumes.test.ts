@@ -124,9 +124,11 @@ describe('a database', function () {
     })
 
     it('does not delay `down` if a label says that the data needs no backup', async () => {
-      await deployWithData()
+      const volume = await deployWithData()
       Object.assign(bench.find('db')!.container.Labels, { 'rollcall.backup': 'off' })
       await bench.expect('compose down')
+      await bench.apply(bench.file)
+      assertMentions(await statusWarnings(), volume)
     })
 
     it('does not delay `down` if the volume is empty, or `down --volumes`', async () => {

@@ -396,6 +396,20 @@ describe('the protection of a project', function () {
       assert.equal(bench.stateOf('db'), 'db:1 running')
     })
 
+    it('stops the update if the host makes no backup at all, although one service has lost its container', async () => {
+      const file = (version: number): ProjectFile => ({
+        ...site(version),
+        files: { host: 'host2', volumes: ['files:/files'] },
+      })
+      await deploy({ backup: '1h' }, file(1))
+      const engine = bench.engineOf('host2')
+      const isLost = ({ name }: { name: string }): boolean => /^(shop-files-1|rollcall-recovery)/.test(name)
+      engine.containers.splice(0, Infinity, ...engine.containers.filter((each) => !isLost(each)))
+      bench.file = file(2)
+      assertMentions(await bench.expect('compose up -d', 1), 'recovery process of host2', 'ROLLCALL_REQUIRE_BACKUP=0')
+      assert.equal(bench.stateOf('db'), 'db:1 running')
+    })
+
     it('lets up bring back a lost container, and change a setting', async () => {
       breakBackups()
       await bench.expect('compose down web')

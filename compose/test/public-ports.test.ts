@@ -277,6 +277,22 @@ describe('a port on a public address', () => {
       await shown(0, [])
     })
 
+    it("is a problem for a site only if Rollcall's Traefik runs", async () => {
+      await applyUnguarded({
+        db: { host: 'host1', network: 'default', keys: { ports: [{ target: 80, published: '8080' }] } },
+      })
+      const { container } = bench.find('db')!
+      container.Ports = [{ PrivatePort: 80, PublicPort: 8080, Type: 'tcp' }]
+      Object.assign(container.Labels, { 'traefik.enable': 'true', 'rollcall.dns': '' })
+      const engine = bench.engineOf('host1').engine(false)
+      await engine.call('POST', '/networks/create', { Name: 'rollcall' })
+      container.NetworkSettings.Networks.rollcall = {}
+      await shown(0, [])
+      const entry = { Node: 'host2', Address: '10.0.0.2', Service: { Service: 'rollcall-entry' } }
+      await bench.agent.json('/v1/catalog/register', 'PUT', JSON.stringify(entry))
+      assertMentions(await shown(3, []), "site's port 8080")
+    })
+
     it('is no problem with consent', async () => {
       await deploy({ host_ip: '0.0.0.0' })
       await shown(0, [])

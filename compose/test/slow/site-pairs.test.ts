@@ -146,8 +146,8 @@ describe('random pairs of projects behind Traefik', () => {
           bench.projectName = project
           if (step > 3 && random.chance(0.5)) {
             story.push(`${project}: rollback`)
-            await bench.type(`rollback --yes ${project}`)
-            assert.doesNotMatch(bench.log.join('\n'), /replace the labels/)
+            const status = await bench.type(`rollback --yes ${project}`)
+            if (status !== 0) assert.match(bench.log.join('\n'), /has no (earlier )?revision/)
             if (bench.log.some((line) => line.includes('takes no visitors'))) {
               withheld.add(project)
               outcomes.withheld++

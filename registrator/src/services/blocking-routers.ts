@@ -6,6 +6,7 @@
  */
 import { blockingRouterPrefix } from 'registry/entry-point'
 import { labelsOfTags, settingOf, type TraefikElement, traefikElements } from 'registry/traefik-labels'
+import { priorityOf } from 'registry/traefik-routes'
 
 /** Adds a blocking router for each HTTP router with a middleware from the catalog. */
 export function withBlockingRouters(tags: string[]): string[] {
@@ -23,11 +24,10 @@ export function withBlockingRouters(tags: string[]): string[] {
 const isInCatalog = (name: string): boolean => /^[^@]+(@consulcatalog)?$/i.test(name.trim())
 
 function blockingTags(router: TraefikElement): string[] {
-  // The default priority is the length of the rule, and 0 stands for the default.
-  const priority = Number(settingOf(router, 'priority')) || Buffer.byteLength(settingOf(router, 'rule'))
   const settings = {
     ...Object.fromEntries([...router.settings].map(([property, { value }]) => [property, value])),
-    priority: priority - 1 || -1,
+    // For Traefik, 0 means the default.
+    priority: priorityOf(router) - 1 || -1,
     // `compose/traefik-routes.yml` defines both.
     middlewares: 'rollcall-unavailable@file',
     service: 'rollcall-fallback@file',

@@ -444,6 +444,8 @@ describe('desiredServices', () => {
         const [web, other] = desiredServices([container], { ...rules, labels: both, hasEntryPoint: true }).services
         assert.ok(web?.Tags.includes('traefik.http.services.web.loadbalancer.healthcheck.port=9000'))
         assert.equal(`${other?.Address}:${other?.Port}`, '10.0.0.5:19000')
+        const [forOwnTraefik] = desiredServices([container], { ...rules, labels: both }).services
+        assert.ok(forOwnTraefik?.Tags.includes('traefik.http.services.web.loadbalancer.healthcheck.port=19000'))
       })
     })
 

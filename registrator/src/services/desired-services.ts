@@ -43,8 +43,6 @@ export interface ServiceRules extends AddressRules, DockerCheckRules, NamingRule
   ttl: Millis
   /** The cluster's setting; see `default-check.ts`. */
   hasDefaultChecks?: boolean
-  /** Only Rollcall's Traefik reaches all private addresses, and has the service of the blocking routers. */
-  hasEntryPoint?: boolean
 }
 
 export type DesiredService = ServiceRegistration &
@@ -290,7 +288,7 @@ function serviceOf(
     (tag) => !name.isAdded || tag === hiddenTag || !/^(traefik\.|urlprefix-)/i.test(tag),
   )
   // Traefik reads only the instance's own address. The checks, DNS and Prometheus go on using the published port.
-  const offered = rules.hasEntryPoint && tags.some(isRoutingTag) ? portForTraefik(port) : port
+  const offered = tags.some(isRoutingTag) ? portForTraefik(port) : port
   const { address: Address, reachablePort: Port } = offered
   const published =
     offered === port ? undefined : { address: port.address || rules.hostAddress, port: port.reachablePort }

@@ -17,6 +17,8 @@ import type { LabelProgram } from './program-labels.ts'
 import { traefikPorts } from './traefik-labels.ts'
 
 export interface AddressRules {
+  /** Whether the cluster runs Rollcall's Traefik, which alone reaches all private addresses and serves the blocking routers. */
+  hasEntryPoint?: boolean
   /** The address of ports that are published on all of the host's addresses. '' registers the node's address. */
   hostAddress: string
   /** The option `-ip`, which overrides `hostAddress`. */
@@ -154,7 +156,7 @@ function bridgeEndpoints(
   }
   // The network `rollcall` remains for a site whose port is published only on loopback.
   if (!inside && bindings.length > 0 && shared === undefined) {
-    const siteNetwork = spanningProxyNetwork(container, holder, rules)
+    const siteNetwork = rules.hasEntryPoint ? spanningProxyNetwork(container, holder, rules) : undefined
     // Each host has a loopback and a docker0 of its own, so that clients elsewhere would reach themselves.
     const isOwn = (address: string) => isLoopback(address) || address === rules.bridgeAddress || gateways.has(address)
     const hostAddress = rules.ip ?? rules.hostAddress

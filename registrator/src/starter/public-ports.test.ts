@@ -70,6 +70,7 @@ describe('the public ports of a host', () => {
     const site = { port: 80, address: '', labels: { ...deployed, 'traefik.enable': 'true' } }
     assert.deepEqual(await kindsOf(site), ['public-site'])
     assert.deepEqual(await kindsOf({ ...site, network: 'local' }), [])
+    assert.deepEqual(await kindsOf({ ...site, labels: { ...site.labels, SERVICE_IP: '203.0.113.10' } }), [])
     assert.deepEqual(await kindsOf({ ...site, labels: { 'traefik.enable': 'true' } }), [])
     assert.deepEqual(await kindsOf({ ...site, labels: deployed }), [])
     assert.deepEqual(await kindsOf({ ...site, image: 'traefik:v3' }), [])

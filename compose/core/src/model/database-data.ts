@@ -1,5 +1,6 @@
 /** Recognizes the data directories of common databases, by the image and the path in the container. Does not recognize embedded databases such as SQLite. Pure. */
 import { posix } from 'node:path'
+import { programNameOf } from 'registry/database-ports'
 import type { ComposeService } from './placement/compose-project.ts'
 import { contains } from './placement/project-data.ts'
 
@@ -99,7 +100,7 @@ const dumpDirectory = /^[^/]*(backup|dump|archive|snapshot|import|export)/i
 
 /** The name of the database that keeps its data at, in or below this path of the service's container. */
 export function databaseAt(service: ComposeService, target: string): string | undefined {
-  const image = imageNameOf(service)
+  const image = programNameOf(service.image ?? '')
   const mounted = posix.resolve('/', target)
   const isInside = (path: string): boolean =>
     contains(path, mounted) && !dumpDirectory.test(posix.relative(path, mounted))
@@ -113,10 +114,6 @@ export function databaseAt(service: ComposeService, target: string): string | un
     return all.some((path) => isInside(path) || isAround(path))
   })?.name
 }
-
-/** The last part of the image's name, without the tag. */
-export const imageNameOf = ({ image = '' }: ComposeService): string =>
-  posix.basename(image.replace(/@.*/, '')).replace(/:.*/, '')
 
 /** Whether another mount hides the path from the mount at `mounted`. */
 const hasCloserMount = ({ volumes = [] }: ComposeService, mounted: string, path: string): boolean =>

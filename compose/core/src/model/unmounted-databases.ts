@@ -3,7 +3,8 @@
  * mounts something. In doubt, takes the data for mounted. Pure.
  */
 import { posix } from 'node:path'
-import { imageNameOf, pathsOfOptions } from './database-data.ts'
+import { programNameOf } from 'registry/database-ports'
+import { pathsOfOptions } from './database-data.ts'
 import type { ComposeService } from './placement/compose-project.ts'
 import { contains } from './placement/project-data.ts'
 
@@ -23,7 +24,7 @@ const dataPaths = new Map([
 /** The directory in which the service's database saves, unless the definition mounts it. Knows nothing of the image's own volumes. */
 export function unmountedDataPathOf(service: ComposeService): string | undefined {
   const { image = '', volumes = [], tmpfs = [], volumes_from = [], working_dir } = service
-  const name = imageNameOf(service)
+  const name = programNameOf(image)
   const isRedis = /^(redis|valkey)/.test(name)
   if (!dataPaths.has(name) || volumes_from.length > 0 || (isRedis && !runsSavingRedis(service))) return undefined
   const defaultPath = /(^|\/)bitnami\w*\//.test(image) ? `/bitnami/${name}/data` : (dataPaths.get(name) as string)

@@ -24,6 +24,11 @@ interface ListedContainer {
   NetworkSettings?: { Networks: Record<string, unknown> | null } | null
 }
 
+interface InspectedContainer {
+  Config?: { Env?: string[] | null }
+  HostConfig: { PortBindings: PortBindings }
+}
+
 type PortBindings = Record<string, { HostIp?: string; HostPort?: string }[] | null> | null | undefined
 
 /** @param isPublic whether the port would answer at a public address if no address were named */
@@ -70,7 +75,7 @@ function programOf(listed: ListedContainer): Program {
 /** Checks the assumptions of `programOf`. */
 async function isConfirmed(read: ReadEngine, listed: ListedContainer, port: GuardedPort): Promise<boolean> {
   if (port.kind === 'relay' || port.usesHostNetwork) return true
-  const { HostConfig } = (await read(`/containers/${listed.Id}/json`)) as { HostConfig: { PortBindings: PortBindings } }
+  const { HostConfig, Config } = (await read(`/containers/${listed.Id}/json`)) as InspectedContainer
   const requested = requestedPortsOf(HostConfig.PortBindings).filter(
     ({ containerPort, protocol, hostPort }) =>
       containerPort === port.containerPort &&
@@ -80,6 +85,9 @@ async function isConfirmed(read: ReadEngine, listed: ListedContainer, port: Guar
   // `docker run -P` requests no single port.
   if (requested.length > 0 && requested.every(({ address }) => address !== '')) return false
   if (port.kind === 'database') return true
+  // With SERVICE_IP, Traefik uses the published port.
+  if ([...Object.keys(listed.Labels ?? {}), ...(Config?.Env ?? [])].some((key) => /^SERVICE_(\d+_)?IP(=.|$)/.test(key)))
+    return false
   const networks = (await read('/networks')) as { Name: string; Labels?: Record<string, string> | null }[]
   return networks.some(
     ({ Name, Labels }) =>

@@ -165,4 +165,6 @@ const settingsOf = ({ settings }: TraefikElement): string[] =>
     .filter(([property]) => !/^loadbalancer\.(server|healthcheck)\.port$/.test(property))
     .map(([property, { value }]) => `${property}=${withoutProvider(value.trim())}`)
 
-const withoutProvider = (names: string): string => names.replace(/@(docker|swarm|consulcatalog)(?=\s*(,|$))/g, '')
+/** Removes the providers that stand for the catalog from a list of names. */
+export const withoutProvider = (names: string): string =>
+  names.replace(/@(docker|swarm|consulcatalog)(?=\s*(,|$))/g, '')

@@ -46,9 +46,9 @@ export function routesOf(router: TraefikElement): Route[] {
   })
 }
 
-/** By default, the longest rule wins. */
+/** By default, and for the value 0, the priority is the length of the rule. */
 export const priorityOf = (router: TraefikElement): number =>
-  Number(settingOf(router, 'priority')) || settingOf(router, 'rule').length
+  Number(settingOf(router, 'priority')) || Buffer.byteLength(settingOf(router, 'rule'))
 
 /** The rule without the alternatives of these routes. Undefined if no alternative remains. */
 export function ruleWithout(text: string, routes: readonly Route[]): string | undefined {

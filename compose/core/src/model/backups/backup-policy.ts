@@ -48,6 +48,8 @@ export function backupPolicyOf(labels: Labels = {}, defaultInterval = 'off'): Ba
   return interval ? { interval, pauseMax, isExplicit: backupLabel in labels } : undefined
 }
 
+export const turnsBackupsOff = (labels: Labels = {}): boolean => backupLabel in labels && !backupPolicyOf(labels)
+
 /** The label of backups that a label is, or that its author probably meant. */
 export function meantBackupLabel(label: string): string | undefined {
   const letters = (text: string): string => text.toLowerCase().replace(/[^a-z]/g, '')

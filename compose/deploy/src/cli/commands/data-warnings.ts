@@ -107,7 +107,7 @@ export async function reviewRemoval(
     (name) => isSelected(name) || isRemovedOrphan(name),
   )
   // No later `up` starts an orphan.
-  const needed = databases.filter(({ service }) => isSelected(service))
+  const needed = databases.filter(({ service, isDisposable }) => isSelected(service) && !isDisposable)
   if (parsed.command === 'down' && needed.length > 0) {
     const text = detachmentText(project.name, needed)
     if (!process.stdin.isTTY) throw new Refusal(text)

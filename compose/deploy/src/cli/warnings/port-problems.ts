@@ -4,6 +4,7 @@
  */
 import { json } from 'node:stream/consumers'
 import type { Client } from 'registry/client'
+import { entryService } from 'registry/entry-point'
 import { isPublicPort } from 'registry/guarded-ports'
 import { publicPortAdvice, publicPortId, publicPortTitle } from 'registry/public-port-text'
 import { findPublicPorts, type RunningPort } from 'registry/running-ports'
@@ -33,13 +34,16 @@ export async function withPortProblems<T extends Report>(
   )
   const hosts = cluster.hosts.all.filter(({ name }) => publishers.some(({ Host }) => Host === name))
   if (hosts.length === 0) return report
-  const addresses = await HostAddresses.read(cluster)
+  const [addresses, hasTraefik] = await Promise.all([HostAddresses.read(cluster), hasEntryPoint(cluster)])
   const allHosts = cluster.hosts.all.map(({ name }) => name)
   const signal = AbortSignal.timeout(searchTimeout)
   const searches = hosts.map(async ({ name, engine }) => {
     const ports = await findPublicPorts(
       async (path) => json(await engine.stream({ method: 'GET', path, signal })),
-      (port) => isPublicPort(port, addresses.of(port.isOnEveryHost ? allHosts : [name])),
+      // Any other proxy may need the published port of a site.
+      (port) =>
+        (port.kind !== 'site' || hasTraefik) &&
+        isPublicPort(port, addresses.of(port.isOnEveryHost ? allHosts : [name])),
     ).catch(() => [])
     return ports
       .filter((port) => project === undefined || port.project === project.Name)
@@ -47,9 +51,14 @@ export async function withPortProblems<T extends Report>(
   })
   const added = (await Promise.all(searches)).flat().filter(({ ID }) => !report.Problems.some((each) => each.ID === ID))
   const Problems = [...report.Problems, ...added]
-  // The agent's headline says that all is well.
+  // Without problems of its own, the agent has written a headline for a healthy cluster.
   const isOutdated = project === undefined && report.Problems.length === 0
   return { ...report, Problems, Headline: (isOutdated && added[0]?.Title) || report.Headline }
+}
+
+async function hasEntryPoint({ registry }: Pick<Cluster, 'registry'>): Promise<boolean> {
+  const instances = await registry.health.service(entryService, { stale: true }).catch(() => undefined)
+  return (instances?.value.length ?? 0) > 0
 }
 
 function problemOf(host: string, port: RunningPort): Problem {

@@ -1,6 +1,6 @@
 /** The claims that follow from a container's labels and variables, and the claims of others that they may conflict with. Pure. */
-import { isTrue, splitList, valuesOfSetting } from 'registrator/service-settings'
-import { type Claim, type Conflict, claimsOf } from 'registry/traefik-claims'
+import { isTrue, metadataOf, splitList, valuesOfSetting } from 'registrator/service-settings'
+import { type Claim, type Conflict, claimsOf, withoutProvider } from 'registry/traefik-claims'
 import { labelsOfTags } from 'registry/traefik-labels'
 import type { Labels } from 'rollcall-core/model/docker-shapes'
 import type { ComposeService } from 'rollcall-core/model/placement/compose-project'
@@ -34,12 +34,7 @@ export function claimsOfContainer(settings: ContainerSettings, projectLabels: re
   const labels = { ...settings.labels, ...labelsOfTags(tags) }
   const own = claimsOf(labels, chosenNamesOf(settings))
   const named = Object.entries(labels).flatMap(([key, value]) =>
-    /^traefik\..*\.middlewares$/i.test(key)
-      ? value
-          .toLowerCase()
-          .split(',')
-          .map((name) => name.replace(/@(docker|swarm|consulcatalog)/, '').trim())
-      : [],
+    /^traefik\..*\.middlewares$/i.test(key) ? splitList(withoutProvider(value.toLowerCase())) : [],
   )
   const isMiddleware = (claim: Claim, name: string): boolean => claim.kind === 'middlewares' && claim.name === name
   const borrowed = named
@@ -50,7 +45,6 @@ export function claimsOfContainer(settings: ContainerSettings, projectLabels: re
 
 /** The names in the catalog that `SERVICE_NAME` asks for. */
 export function chosenNamesOf(settings: ContainerSettings): string[] {
-  const isIgnored =
-    isTrue(settings.labels.SERVICE_IGNORE) || settings.env.some((line) => /^SERVICE_IGNORE=(1|true)$/.test(line))
-  return isIgnored ? [] : valuesOfSetting(settings, 'name').flatMap(splitList)
+  const { values } = metadataOf(settings, { containerPort: 0, protocol: 'tcp' })
+  return isTrue(values.get('ignore')) ? [] : valuesOfSetting(settings, 'name').flatMap(splitList)
 }

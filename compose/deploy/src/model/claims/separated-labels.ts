@@ -1,5 +1,5 @@
 /** Changes the labels of a container so that its claims no longer conflict with the claims of others. Pure. */
-import { type Claim, claimsOf, conflictsBetween, serviceNamedBy } from 'registry/traefik-claims'
+import { type Claim, claimsOf, conflictsBetween, serviceNamedBy, withoutProvider } from 'registry/traefik-claims'
 import { settingOf, type TraefikElement, traefikElements } from 'registry/traefik-labels'
 import { priorityOf, ruleWithout } from 'registry/traefik-routes'
 import type { Labels } from 'rollcall-core/model/docker-shapes'
@@ -160,7 +160,7 @@ function withOwnNames(labels: Labels, conflicts: readonly ClaimConflict[], proje
   const middlewares = conflicts.flatMap(({ own }) => (own.kind === 'middlewares' ? own : []))
   const renamed = [...traefikElements(labels).filter((element) => isTaken(element, conflicts)), ...middlewares]
   const nameOf = (protocol: string, kind: string, name: string): string => {
-    const plain = name.trim().replace(/@(docker|swarm|consulcatalog)$/, '')
+    const plain = withoutProvider(name.trim())
     const isRenamed = renamed.some(
       (each) => `${each.protocol}.${each.kind}.${each.name}` === `${protocol}.${kind}.${plain}`.toLowerCase(),
     )

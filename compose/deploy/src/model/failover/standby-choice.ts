@@ -80,7 +80,7 @@ export function chooseStandbys(question: StandbyQuestion): StandbyChoice {
   const hosts = others.filter((host) => obstacleOn(host) === undefined)
   const hasFiles = (host: string): boolean =>
     requirements.every(({ kind, hosts }) => kind !== 'files' || hosts.includes(host))
-  // If the target or all other hosts lack the owner's files, the preparation of the standby says what to copy.
+  // Keep a host without the owner's files if the user has named that host, or if no host has the files. `prepareHosts` then names the missing paths.
   if (hasFiles(owner) && hosts.some(hasFiles))
     return { ...choice, hosts: hosts.filter((host) => hasFiles(host) || host === question.target) }
   if (hosts.length > 0 || awaitsHosts) return { ...choice, hosts }

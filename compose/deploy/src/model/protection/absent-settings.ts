@@ -1,6 +1,6 @@
 /** Finds the settings whose absence would end backups, end failover or shorten the history of a project. Pure. */
 
-import { backupLabel, intervalText } from 'rollcall-core/model/backups/backup-policy'
+import { backupLabel, intervalText, turnsBackupsOff } from 'rollcall-core/model/backups/backup-policy'
 import { wholeProject } from 'rollcall-core/model/backups/backup-records'
 import { keepForText } from 'rollcall-core/model/backups/keep-backups'
 import { defaultKeepFor } from 'rollcall-core/model/backups/retention'
@@ -159,11 +159,9 @@ function removedBackups(record: ProjectRecord, model: Model): AbsentSetting[] {
     ([name, protection]) => !remaining.includes(name) && backupsOf(protection)?.isExplicit,
   )
   return remaining.flatMap((service): AbsentSetting | [] => {
-    const after = protectionIn(record, model, service)
-    const isTurnedOff = backupLabel in (after.protectionLabels ?? {}) && !backupsOf(after)
     const uncovered = writtenDataOf(model, service).filter((key) => !covered.includes(key))
     const found = removed.find(([name]) => backedUpDataOf(record, name).some((key) => uncovered.includes(key)))
-    if (isTurnedOff || found === undefined) return []
+    if (turnsBackupsOff(model.project.services[service]?.labels) || found === undefined) return []
     const [name, { protectionLabels }] = found
     return {
       loss: 'backups',

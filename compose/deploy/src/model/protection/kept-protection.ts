@@ -21,14 +21,14 @@ import {
   writtenDataOf,
 } from './recorded-protection.ts'
 
-/** Edits the labels of an old container. @param isReplica a replica cannot have failover of its own */
+/** Copies the present labels for backups and failover into the labels of an old container. A replica gets no failover label. */
 export function keepProtection(
   today: Protection,
   labels: Labels,
   { isReplica, isInFailoverUnit }: { isReplica: boolean; isInFailoverUnit: boolean },
 ): void {
   const { protectionLabels } = today
-  // The old labels are the best knowledge of today's labels.
+  // The present labels are unknown, so the old labels stay.
   if (protectionLabels === undefined) return
   const keep = (name: string): void => {
     const value = protectionLabels[name]
@@ -47,7 +47,7 @@ export function keepProtection(
 }
 
 /**
- * Gives each service that returns under its former name the protection that its data has today. Changes the record.
+ * If a rollback undoes the renaming of a service, copies the settings for backups and failover to the old name. Changes the record.
  * @param returning the services of the revision
  */
 export function passProtectionOn(record: ProjectRecord, returning: readonly string[]): void {
@@ -67,7 +67,7 @@ export function passProtectionOn(record: ProjectRecord, returning: readonly stri
 }
 
 /**
- * Gives the backups of each removed service to the services that go on writing its data. Changes the record.
+ * Copies the backup interval of each removed service to the remaining services that write the same data. Changes the record.
  * @param revision the services that remain
  */
 export function passBackupsOn(

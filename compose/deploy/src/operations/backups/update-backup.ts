@@ -1,4 +1,4 @@
-/** The backup before an update. The hosts answer when they have copied the data, and the uploads continue during the update. */
+/** The backup before an update. A host responds as soon as it has a local copy of the data, and uploads that copy during the update. */
 import { shellWord } from 'registry/shell-word'
 import type { Host } from 'rollcall-core/engine/hosts'
 import type { BackupAssignment } from 'rollcall-core/model/backups/backup-records'
@@ -24,8 +24,8 @@ export async function backUpBeforeUpdate(
   const asked: Host[] = []
   const backUp = async (name: string): Promise<string[]> => {
     const host = (await recovery.capable()).find((each) => each.name === name)
-    if (host === undefined) return [`${name} is unreachable, or lacks the private network`]
-    if (!hasRecoveryProcess(state, host)) return [`the recovery process of ${name} is not running`]
+    if (host === undefined) throw new Error(`${name} is unreachable, or lacks the private network`)
+    if (!hasRecoveryProcess(state, host)) throw new Error(`the recovery process of ${name} is not running`)
     asked.push(host)
     return recovery.call(host, 'backUpBeforeUpdate', state.name)
   }
@@ -33,7 +33,8 @@ export async function backUpBeforeUpdate(
   const assignmentsByHost = Map.groupBy(Object.values(state.record.backups ?? {}), ({ host }) => host)
   const results = await Promise.all(
     [...assignmentsByHost].map(async ([name, assignments]) => {
-      const failures = await backUp(name).catch((error) => [messageOf(error)])
+      // If the host itself fails, the backup of each service has failed.
+      const failures = await backUp(name).catch((error) => assignments.map(() => messageOf(error)))
       const isFatal =
         isRequired && failures.length > 0 && !(await isUnavoidable(resources, deployment, assignments, failures))
       return {

@@ -1,7 +1,7 @@
 /**
  * Finds the guarded ports that a new container would open to strangers without consent. A port is not new if a container of the same
- * service already has the port on a public address, on any host. The container of a lost host counts only for its following ports,
- * because any other port gets a new address.
+ * service already has the port on a public address, on any host. Of a container on a lost host, only the ports in `rollcall.publish`
+ * count, because any other port gets a new address.
  */
 import { valuesOfSetting } from 'registrator/service-settings'
 import { proxyContainer } from 'registry/entry-point'

@@ -1,7 +1,7 @@
 /** The databases in anonymous volumes. Compose passes such a volume only to a container's replacement, so a database starts empty after `down`. */
 
 import { shellWord } from 'registry/shell-word'
-import { backupLabel, backupPolicyOf } from 'rollcall-core/model/backups/backup-policy'
+import { turnsBackupsOff } from 'rollcall-core/model/backups/backup-policy'
 import { databaseAt } from 'rollcall-core/model/database-data'
 import { composeIdentity } from 'rollcall-core/model/labels'
 import { listOf, union } from 'rollcall-core/model/lists'
@@ -17,6 +17,8 @@ interface AnonymousDatabase {
   volume: string
   /** Where the container mounts the volume. */
   target: string
+  /** Whether a label turns the backups off, as for a cache. */
+  isDisposable: boolean
 }
 
 /** Leaves out the empty volumes, and those that the Compose file names. Asks only the hosts on which a known database has an anonymous volume. */
@@ -31,15 +33,15 @@ export async function anonymousDatabases(
   for (const host of hosts.all)
     for (const { container } of containersOf(state).filter((each) => each.host === host.name)) {
       const service = composeIdentity(container.Labels)?.service ?? ''
-      // The label says that the user can do without the data, as for a cache.
-      if (backupLabel in container.Labels && !backupPolicyOf(container.Labels)) continue
+      const isDisposable = turnsBackupsOff(container.Labels)
       const definition = { image: container.Image, ...project.services[service] }
       for (const { Name: volume = '', Destination: target, RW } of (isRemoved(service) && container.Mounts) || []) {
         if (!RW || !isAnonymousVolume(volume) || declared.includes(volume) || !databaseAt(definition, target)) continue
         // The list of containers lacks the paths of anonymous volumes.
         const { Mountpoint } = await host.engine.volumes.inspect(volume)
         const [facts] = await files.examine(host, [Mountpoint]).catch(() => [])
-        if (facts?.hasData ?? true) found.push({ service, image: definition.image, host: host.name, volume, target })
+        if (facts?.hasData ?? true)
+          found.push({ service, image: definition.image, host: host.name, volume, target, isDisposable })
       }
     }
   return found

@@ -1,5 +1,5 @@
 /** The writable data that no backup covers, in a project with backups. Only a host knows which paths are network mounts. Pure. */
-import { backupLabel, backupPolicyOf } from 'rollcall-core/model/backups/backup-policy'
+import { backupLabel, backupPolicyOf, turnsBackupsOff } from 'rollcall-core/model/backups/backup-policy'
 import { dataKindOf } from 'rollcall-core/model/data-kinds'
 import { type DataMode, leavesOutFiles } from 'rollcall-core/model/data-modes'
 import { deviceOf, isSystemPath } from 'rollcall-core/model/data-places'
@@ -10,7 +10,6 @@ import { settingsOf } from 'rollcall-core/model/failover/project-settings'
 import { composeIdentity } from 'rollcall-core/model/labels'
 import { listOf, union } from 'rollcall-core/model/lists'
 import { isAnonymousVolume } from 'rollcall-core/model/observed-record'
-import type { ComposeService } from 'rollcall-core/model/placement/compose-project'
 import { replicaCountOf } from 'rollcall-core/model/placement/groups'
 import { contains, dataMountsOf, type Mount } from 'rollcall-core/model/placement/project-data'
 import { describeData } from 'rollcall-core/model/placement/wording'
@@ -46,12 +45,10 @@ export function unmountedDatabases(state: ProjectState, model: ProjectModel): Ma
   const found = new Map<string, string>()
   for (const [service, definition] of isProtected ? services : []) {
     const path = unmountedDataPathOf(definition)
-    if (path !== undefined && !turnsBackupsOff(definition)) found.set(service, path)
+    if (path !== undefined && !turnsBackupsOff(definition.labels)) found.set(service, path)
   }
   return found
 }
-
-const turnsBackupsOff = ({ labels = {} }: ComposeService): boolean => backupLabel in labels && !backupPolicyOf(labels)
 
 function uncoveredMounts(state: ProjectState, model: ProjectModel): Map<string, UncoveredData[]> {
   const { project, directory } = model
@@ -74,7 +71,7 @@ function uncoveredMounts(state: ProjectState, model: ProjectModel): Map<string, 
       profiles?.length ||
       replicaCountOf(definition) === 0 ||
       volumes.length + Object.keys(paths).length > 0
-    if (!mayWrite || turnsBackupsOff(definition)) continue
+    if (!mayWrite || turnsBackupsOff(definition.labels)) continue
     const own = written.filter((mount) => mount.service === service && !isCovered(mount))
     const local = own.filter((mount) => storageOf(model, mount) === 'local')
     const remote = own.filter((mount) => storageOf(model, mount) === 'remote')
