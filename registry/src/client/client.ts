@@ -16,6 +16,7 @@ import type {
 } from '../api/network-peers.ts'
 import { noticeShape } from '../api/notice-shape.ts'
 import type { Notice } from '../api/notices.ts'
+import { type RotationStatus, rotationPath } from '../api/plugin/rotation.ts'
 import type { ProjectShape } from '../api/project-shapes.ts'
 import type { HostResources } from '../api/resources.ts'
 import type { DefaultChecksShape, NoticeShape } from '../api/shapes.ts'
@@ -427,6 +428,13 @@ export class Client {
       const response = await this.#ok({ method: 'PUT', path, body: JSON.stringify(request) })
       return this.#json<{ Token: string }>(response).Token
     },
+    rotation: async (): Promise<RotationStatus> => (await this.#read<RotationStatus>(rotationPath, {}, {})).value,
+    /** Begins a rotation, unless one is running. It goes on by itself until the phase `switched`. */
+    rotate: async (): Promise<RotationStatus> =>
+      this.#json<RotationStatus>(await this.#ok({ method: 'PUT', path: rotationPath })),
+    /** Ends the old secrets of a rotation in the phase `switched`. Can be repeated. */
+    retire: async (): Promise<RotationStatus> =>
+      this.#json<RotationStatus>(await this.#ok({ method: 'PUT', path: `${rotationPath}/retire` })),
   }
 
   /** The Raft servers and Autopilot, the level of the formats, and the cluster's events. */
