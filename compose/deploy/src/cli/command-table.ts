@@ -59,6 +59,7 @@ or none if the member has no Docker.`,
   --no-context          Do not create the context`,
   ],
   disconnect: ['', 'Remove the saved settings and the context'],
+  access: ['COMMAND', 'List, grant and revoke access to the cluster, and replace its secrets'],
   compose: ['ARGS...', 'Run Docker Compose on all hosts'],
   status: [
     '[--format json] [PROJECT]',
@@ -280,7 +281,40 @@ ${setupOptionsHelp}`,
   ],
 })
 
+export const accessCommands = pagesOf({
+  ls: [
+    '[--format json]',
+    'List the laptops and the read-only colleagues',
+    `Options:
+  --format json    Print JSON instead of a table`,
+  ],
+  add: [
+    '[--read-only] NAME',
+    'Give a colleague the status and the web UI, without SSH access',
+    `Options:
+  --read-only    Print a token that reads no secret and changes nothing. Required`,
+    `For a colleague who deploys, grant SSH access to the hosts instead.
+"docker rollcall connect" then gives the colleague's laptop its own token.`,
+  ],
+  revoke: [
+    'NAME',
+    'End the access of a laptop or of a read-only colleague',
+    'Whoever has SSH access to a host can get a new token, so end that access too.',
+  ],
+  rotate: [
+    '[--yes] [--dry-run] [--token-file FILE]',
+    'Replace the secrets that Rollcall has made',
+    `Replaces the certificate authority, the gossip key, the management token, the tokens of the hosts and laptops,
+and the keys of mirrors and receivers. Sites stay up. If the command is interrupted, run it again.`,
+    `Options:
+  --token-file FILE    Read the management token from this file, or from standard input with "-"
+  --dry-run            Only show the plan
+  -y, --yes            Do not ask for confirmation`,
+  ],
+})
+
 export const subcommands: ReadonlyMap<string, ReadonlyMap<string, HelpPage>> = new Map([
+  ['access', accessCommands],
   ['backup', backupCommands],
   ['host', hostCommands],
   ['jobs', jobCommands],

@@ -3,7 +3,7 @@ import { type Command, commands, type HelpPage, subcommands, summary } from './c
 
 /** In the order in which a new user needs the commands. `hosts` appears as `host ls`. */
 const groups: Record<string, Command[]> = {
-  'Set up': ['init', 'connect', 'disconnect'],
+  'Set up': ['init', 'connect', 'disconnect', 'access'],
   Deploy: ['compose', 'plan', 'history', 'rollback', 'jobs'],
   Monitor: ['status', 'ui', 'notify'],
   'Back up and fail over': ['backup', 'restore', 'failover', 'protect'],

@@ -5,6 +5,7 @@ import { during, lendTerminal } from 'rollcall-core/engine/activities'
 import { hostTimeout } from 'rollcall-core/engine/host-timeout'
 import { Hosts } from 'rollcall-core/engine/hosts'
 import { requireSupportedHosts } from '../engine/supported-release.ts'
+import { access } from './access/access-command.ts'
 import { connect, disconnect } from './access/connect.ts'
 import { accessTo } from './access/host-access.ts'
 import { endKeptLogins } from './access/kept-logins.ts'
@@ -82,6 +83,7 @@ async function dispatch(command: Exclude<Command, 'version'>, args: string[]): P
   if (command === 'connect') return connect(env, logins, args)
   if (command === 'disconnect') return disconnect(env)
   if (command === 'serve') return serve(env)
+  if (command === 'access') return access(args)
   const prepared = command === 'compose' ? await prepareCompose(args) : undefined
   if (command === 'compose' && !needsCluster(args)) {
     const empty = { hosts: new Hosts([]), registry: registryThrough([], {}), log: printError, close: () => {} }

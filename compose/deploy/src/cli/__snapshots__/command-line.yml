@@ -8,6 +8,7 @@ the plugin's command line shows its help:
       init        Set up a cluster on one or more hosts, and connect to it
       connect     Connect to a cluster through any of its hosts
       disconnect  Remove the saved settings and the context
+      access      List, grant and revoke access to the cluster, and replace its secrets
 
     Deploy:
       compose     Run Docker Compose on all hosts
