@@ -13,9 +13,10 @@
 #   TOKEN                Join token. To hide it from other users, pass "-" to read it from standard input, or
 #                        @FILE to read it from a file.
 #   USER@HOST            Another host to add or upgrade over SSH, also written ssh://[USER@]HOST[:PORT]. The host
-#                        needs only Docker with Compose. --secure, --insecure, --network, --no-network, --projects
-#                        and --docker-dns apply to all hosts. With --floating-ip or --entry-hook, the options for
-#                        Traefik also apply to the first two of these hosts. All other options apply only to this host.
+#                        needs only Docker with Compose. --secure, --insecure, --allow-from, --network, --no-network,
+#                        --projects and --docker-dns apply to all hosts. With --floating-ip or --entry-hook, the
+#                        options for Traefik also apply to the first two of these hosts. All other options apply only
+#                        to this host.
 #
 # Security (docs/guides/security.md):
 #   --secure             Secure the cluster: hosts need a join token, and requests need an ACL token. On the first
@@ -23,6 +24,10 @@
 #                        secured without downtime.
 #   --insecure           Create an unsecured cluster. If you pass neither option, the first host prompts you.
 #                        Without a terminal, it creates an unsecured cluster.
+#   --allow-from CIDR[,CIDR...]
+#                        Let these public addresses or ranges use the API and the web UI, which otherwise serve only
+#                        private addresses and members. In an unsecured cluster, they can also join. Can be repeated.
+#                        Replaces this host's list, and restarts the agent if the list changes; "none" clears it.
 #
 # Networking (docs/guides/private-network.md):
 #   --network            Connect this host to the private network, in which containers on all hosts can reach each

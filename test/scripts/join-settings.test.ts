@@ -50,6 +50,14 @@ describe('scripts/join.sh reads compose/.env as Compose does', () => {
     matchSnapshot(linesWith(second.output, 'compose/.env'))
   })
 
+  it('--allow-from replaces the list, which stays until "none" clears it', () => {
+    const words = '--allow-from 203.0.113.0/24,2001:db8::/32 --allow-from 198.51.100.7'
+    const list = '203.0.113.0/24,2001:db8::/32,198.51.100.7'
+    assert.equal(host.run({ file: `${settings}ALLOW_FROM=192.0.2.1\n`, words }).values.ALLOW_FROM, list)
+    assert.equal(host.run().values.ALLOW_FROM, list)
+    assert.equal(host.run({ words: '--allow-from none' }).values.ALLOW_FROM, '')
+  })
+
   it('takes the address of the default route, names the others, and says how to choose', () => {
     const { values, output } = host.run()
     assert.equal(values.PUBLIC_IP, '10.0.78.5')

@@ -36,7 +36,9 @@ export async function decide(typed: JoinRequest): Promise<Decisions> {
   chooseNetwork(request, description)
   const projects = chooseProjects(request)
   const readReplica = await chooseVote(request, description)
-  return { plan: { ...request, ...description, formerSettings, others, projects, readReplica }, entry, token }
+  const allowFrom = options.allowFrom ?? host.setting('ALLOW_FROM')
+  const plan = { ...request, ...description, formerSettings, others, projects, readReplica, allowFrom }
+  return { plan, entry, token }
 }
 
 /** Asks about the tunnel and about security. @returns both arguments, with the effects of the answers */

@@ -1,6 +1,7 @@
 /** The arguments of join.sh. */
 import { daemonFile } from '../host/daemon-file.ts'
 import { isRoot } from '../host/files.ts'
+import { parseAllowFrom } from '../lib/allow-from.ts'
 import { parseArguments } from '../lib/arguments.ts'
 import { fail } from '../lib/errors.ts'
 import { isSshTarget, parseTargets } from '../remote/machine.ts'
@@ -13,6 +14,8 @@ export interface JoinOptions {
   demos: string[]
   secure?: boolean | undefined
   insecure?: boolean | undefined
+  /** The value of ALLOW_FROM. */
+  allowFrom?: string | undefined
   tunnel?: boolean | undefined
   isConfirmed?: boolean | undefined
   isDryRun?: boolean | undefined
@@ -52,6 +55,7 @@ const optionTable = {
   'no-vote': flag,
   'no-traefik': flag,
   with: { type: 'string', multiple: true },
+  'allow-from': { type: 'string', multiple: true },
   'public-ip': text,
   name: text,
   servers: text,
@@ -66,6 +70,7 @@ const optionTable = {
 
 const clearable = 'a value; pass "" to stop using the option'
 const missingValueHints = {
+  'allow-from': 'addresses or ranges, such as 203.0.113.0/24; pass "none" to clear the list',
   https: 'your email address; pass "" to return to plain HTTP',
   projects: 'project names, such as "blog forum"; pass "" to clear the list',
   'floating-ip': clearable,
@@ -115,6 +120,7 @@ function readOptions(args: readonly string[]): { options: JoinOptions; operands:
     demos: programs.filter((name) => name !== 'traefik'),
     secure: values.secure,
     insecure: values.insecure,
+    allowFrom: values['allow-from'] && parseAllowFrom(values['allow-from']),
     tunnel: values.tunnel,
     isConfirmed: values.yes,
     isDryRun: values['dry-run'],

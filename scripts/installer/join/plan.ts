@@ -10,6 +10,8 @@ export interface JoinPlan extends JoinRequest, HostDescription {
   readonly formerSettings: Buffer | undefined
   /** The value of READ_REPLICA. */
   readonly readReplica: string
+  /** The value of ALLOW_FROM. */
+  readonly allowFrom: string
   /** The value of NETWORK_PROJECTS. */
   readonly projects: string
   /** The hosts to set up over SSH. */

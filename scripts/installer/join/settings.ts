@@ -105,6 +105,7 @@ const settingsOf = ({
   socket,
   profiles,
   projects,
+  allowFrom,
 }: JoinPlan): [key: string, value: string][] =>
   Object.entries({
     NODE_NAME: host.name,
@@ -116,6 +117,7 @@ const settingsOf = ({
     DNS_BIND: host.dnsBind,
     RECURSOR: host.setting('RECURSOR'),
     HTTP_BIND: host.setting('HTTP_BIND'),
+    ALLOW_FROM: allowFrom,
     DOCKER_GID: host.setting('DOCKER_GID') || `${statSync(socket).gid}`,
     DOCKER_SOCKET: host.file.values.DOCKER_SOCKET ?? (/^(\/var)?\/run\/docker\.sock$/.test(socket) ? '' : socket),
     COMPOSE_PROFILES: profiles.join(),
