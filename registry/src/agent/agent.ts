@@ -47,6 +47,7 @@ import { catchUpWithLeader } from './acl/catch-up.ts'
 import { checkCommand } from './acl/command-check.ts'
 import { DnsAccess } from './acl/dns-access.ts'
 import { Logins } from './acl/logins.ts'
+import { followProxyToken } from './acl/proxy-token.ts'
 import type {
   AclApi,
   AclReplicationStatus,
@@ -184,6 +185,7 @@ export class Agent implements AgentApi {
     })
     const keyrings = await openKeyrings(io, options)
     const tokens = await openTokens(io, options)
+    if (options.protection !== undefined) await followProxyToken(io, tokens)
     const replica = options.server ? await openServerLog(io, options, nodeFile, store) : undefined
     const lastLeaderAt = options.server ? await loadLastLeaderTime(io) : 0
     await nodeFile.saveId()

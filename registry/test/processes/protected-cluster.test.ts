@@ -114,6 +114,13 @@ describe('a cluster that begins protected', () => {
     assert.equal(((await response.json()) as unknown[]).length, 2)
   })
 
+  it("accepts Traefik's token only on its own host, and only for reading the catalog", async () => {
+    const token = readFileSync(tokenFile(second, 'proxy'), 'utf8').trim()
+    assert.match((await ask(second, token, 'catalog', 'services')).output, /^consul$/m)
+    assert.equal((await ask(second, token, 'kv', 'get', 'a')).code, 1)
+    assert.match((await ask(first, token, 'catalog', 'services')).output, /ACL not found/)
+  })
+
   it('lets agents note which messages they have sent, also where their policy was made by a former release', async () => {
     const note = async () => (await ask(second, agentToken, 'kv', 'put', '_rollcall/notify/agents/host2', '{}')).code
     const agentToken = readFileSync(tokenFile(second, 'agent'), 'utf8').trim()

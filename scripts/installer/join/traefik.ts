@@ -1,6 +1,6 @@
 /**
  * Starts a Traefik for the containers of all hosts (docs/guides/traefik.md). Traefik is no service of the Compose project, because one
- * of those services creates the private network. In a secured cluster, Traefik has this host's read-only token.
+ * of those services creates the private network. In a secured cluster, Traefik has a read-only token that only this host's agent accepts.
  */
 import { hasImage, inspect, inspectImage, removeContainer, showLog } from '../host/engine.ts'
 import {
@@ -27,6 +27,9 @@ import { pause, stopwatch } from '../lib/waiting.ts'
 import { separateCertificates } from '../migrations/certificates.ts'
 import { awaitHook, holdProviderAddress, saveEntryFiles, startCompanion, startFloatingAddress } from './entry-point.ts'
 import { type EntryPlan, hasOwnRoutes } from './entry-settings.ts'
+
+/** In the agent's container (`registry/src/agent/acl/proxy-token.ts`). */
+const tokenFile = '/data/security/tokens/proxy'
 
 export async function startTraefik(host: Installation, entry: EntryPlan): Promise<void> {
   saveEntryFiles(host, entry)
@@ -105,7 +108,7 @@ function secretApiPath(host: Installation, image: string): string {
 
 const containerOptions = (host: Installation, { email, acmeCaFile, dnsProvider, dnsCredentials }: EntryPlan): Command =>
   command`--restart unless-stopped -p 80:80 -e SERVICE_IGNORE=1 --security-opt no-new-privileges:true --log-driver json-file --log-opt max-size=10m
-    ${when(host.isSecure, command`-v ${host.project}_client-credentials:/credentials:ro -e CONSUL_HTTP_TOKEN_FILE=/credentials/token`)}
+    ${when(host.isSecure, '-e', 'CONSUL_HTTP_TOKEN_FILE=/proxy')}
     ${when(email, command`-p 443:443 -e ENTRY_WEBSECURE=yes -v ${host.project}_traefik-acme:/acme`, when(hasOwnRoutes(host) && !dnsProvider, '-e', 'ENTRY_HTTPS=yes'))}
     ${when(email && acmeCaFile, command`--security-opt label=disable -v ${acmeCaFile}:/acme-ca.pem:ro -e LEGO_CA_CERTIFICATES=/acme-ca.pem`)}
     ${when(dnsCredentials, '--env-file', entryPath(host, 'dnsCredentials'))}`
@@ -163,8 +166,9 @@ function prepareCertificateVolume({ project }: Installation): void {
 
 async function replaceIfChanged(host: Installation, entry: EntryPlan, image: string, args: Command): Promise<void> {
   const routes = `${host.root}/compose/traefik-routes.yml`
-  // Traefik reads its token once, and a restored cluster issues a new token.
-  const token = docker`exec -u 10001 ${host.container('registry')} cat /data/security/tokens/distributed_client`.text()
+  const agent = host.container('registry')
+  // Traefik reads its token once, and an agent with a new data volume makes a new token.
+  const token = host.isSecure ? docker`exec -u 10001 ${agent} cat ${tokenFile}`.must() : ''
   const label = changedSettings(
     traefikContainer,
     image,
@@ -183,6 +187,9 @@ async function replaceIfChanged(host: Installation, entry: EntryPlan, image: str
   const steps = [
     docker`create --name ${traefikContainer} --label ${label} ${args}`,
     docker`cp ${routes} ${traefikContainer}:/rollcall-routes.yml`,
+    ...(host.isSecure
+      ? [command`sh -c 'docker cp "$0" - | docker cp - "$1"' ${agent}:${tokenFile} ${traefikContainer}:/`]
+      : []),
     ...[...when(hasOwnRoutes(host), proxyNetwork), ...when(host.hasNetwork, 'rollcall')].map(
       (network) => docker`network connect ${network} ${traefikContainer}`,
     ),

@@ -187,8 +187,14 @@ export class AccessControl implements AclApi {
 
   access(secret: string): TokenAccess {
     return this.#remembered('requests', secret, () =>
-      secret === '' ? this.agentAccess('default') : this.#access(this.signInKey(secret), 'request'),
+      secret === '' ? this.agentAccess('default') : this.#access(this.signInKey(this.#dealiased(secret)), 'request'),
     )
+  }
+
+  /** Compares hashes, because the time to compare secrets would reveal how much of them is right. */
+  #dealiased(secret: string): string {
+    const { alias } = this.tokens
+    return alias !== undefined && this.digest(secret) === this.digest(alias.secret) ? alias.target : secret
   }
 
   signInKey(secret: string): string {

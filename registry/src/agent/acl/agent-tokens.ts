@@ -30,6 +30,12 @@ interface AgentTokenOptions {
   management?: string
 }
 
+/** A secret that this agent alone takes for the token `target`. */
+interface TokenAlias {
+  secret: string
+  target: string
+}
+
 const file = 'acl-tokens.json'
 
 /** Whether this kind of token is for the agent's own work. DNS queries carry no token, so they count as such. */
@@ -42,6 +48,7 @@ export class AgentTokens {
   #configured: AgentTokenSecrets
   #setOverHttp: AgentTokenSecrets
   #hostToken = ''
+  #alias: TokenAlias | undefined
   /** The secret of `acl.tokens.initial_management` on a server; else ''. */
   readonly management: string
   readonly #listeners = new Set<() => void>()
@@ -84,6 +91,15 @@ export class AgentTokens {
   /** The token that the cluster gave to this agent; '' in a cluster that does not protect itself. */
   get hostToken(): string {
     return this.#hostToken
+  }
+
+  useAlias(alias: TokenAlias): void {
+    this.#alias = alias
+    this.#changed()
+  }
+
+  get alias(): TokenAlias | undefined {
+    return this.#alias
   }
 
   /** The secret with which the agent writes its own node to the catalog. */

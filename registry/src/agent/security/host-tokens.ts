@@ -72,7 +72,7 @@ export const hostTokenPolicies: readonly HostTokenPolicy[] = [
 /** Secrets by name. */
 export type HostTokens = Readonly<Record<string, string>>
 
-const hostTokenFile = (name: string): string => `security/tokens/${name}`
+export const hostTokenFile = (name: string): string => `security/tokens/${name}`
 
 /** The description of a host's tokens. Existing clusters have such tokens, so it must not change. */
 export const hostTokenDescription = (policy: string, node: NodeName): string => `${policy} of ${node}`
