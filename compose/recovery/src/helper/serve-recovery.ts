@@ -18,7 +18,6 @@ import type {
   BackupSource,
   DataSet,
   FurtherTarget,
-  ReceivedBackup,
   RecoveryPlan,
 } from 'rollcall-core/model/backups/recovery-plan'
 import { dataSetsIn, repositoryNameOf } from 'rollcall-core/model/backups/recovery-plan'
@@ -43,7 +42,7 @@ import type { RecoveryContext } from '../host/context.ts'
 import { askProcess } from '../host/control.ts'
 import { withHostLock } from '../host/host-lock.ts'
 import { MirrorRecords } from '../host/mirror-records.ts'
-import { htpasswdHash, pathBelow, readable } from '../host/recovery-files.ts'
+import { htpasswdHash, pathBelow, readable, type Uploader } from '../host/recovery-files.ts'
 import {
   furtherRepository,
   indexedNames,
@@ -167,7 +166,7 @@ function planOperations(context: RecoveryContext, process: ProcessControl) {
       const data = Object.fromEntries(items.map((item) => [item.name, dataIdentityOf(context, item)]))
       return { data, skipped: union(skipped, innerNetworkMounts(context.root, items)) }
     },
-    credentials: (sets: readonly ReceivedBackup[]) => sets.map((set) => files.uploadSecret(set).hash),
+    credentials: (sets: readonly Uploader[]) => sets.map((set) => files.uploadSecret(set).hash),
     /** @param networks those of the received services, which may exist only on the sender */
     applyPlan: locked(async (project: string, plan: RecoveryPlan, networks: readonly NetworkRequest[]) => {
       const former = readable(() => files.plan(project))?.received ?? []

@@ -1,5 +1,5 @@
 /**
- * How the holder of a history talks to the receiver: TLS with a key that follows from the cluster's backup password. Each connection
+ * How the holder of a history talks to the receiver: TLS with a key from the cluster's backup settings. Each connection
  * carries one `HistoryRequest`. The receiver sends texts about its progress, and then `{}` or `{ error }`. The two hosts may be of different
  * releases, so never rename a field.
  */
@@ -114,7 +114,8 @@ export function listenForRequests(
 
 /** A user may have chosen the password, so guessing it from a handshake must be slow. */
 function keyOf(context: RecoveryContext): Buffer {
-  const { password } = requireSettings(context)
+  const { password, historyKey } = requireSettings(context)
+  if (historyKey !== undefined) return Buffer.from(historyKey, 'hex')
   if (derived?.password !== password) derived = { password, key: scryptSync(password, 'rollcall history', 32) }
   return derived.key
 }

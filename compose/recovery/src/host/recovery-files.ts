@@ -34,6 +34,8 @@ const settingsSchema = z.object({
   targets: z.array(z.object({ url: text, password: text, environment: z.record(text, text) })),
 })
 
+export type Uploader = Pick<BackupJob, 'project' | 'service' | 'dataHost' | 'epoch' | 'keyVersion'>
+
 export class RecoveryFiles {
   /** A path in this container. */
   readonly directory: string
@@ -102,10 +104,11 @@ export class RecoveryFiles {
     this.write('settings.json', settings)
   }
 
-  /** The password with which this host uploads to the receiver, and its hash for an htpasswd file. Both change with the epoch. */
-  uploadSecret(job: Pick<BackupJob, 'project' | 'service' | 'dataHost' | 'epoch'>): { secret: string; hash: string } {
-    const file = `${this.folder()}/upload-key`
-    if (!fs.existsSync(file)) this.writeText('upload-key', randomBytes(32).toString('hex'), linkUnlessTaken)
+  /** The password with which this host uploads to the receiver, and its hash for an htpasswd file. Both change with the epoch and the key. */
+  uploadSecret(job: Uploader): { secret: string; hash: string } {
+    const keyName = job.keyVersion ? `upload-key.${Number(job.keyVersion)}` : 'upload-key'
+    const file = `${this.folder()}/${keyName}`
+    if (!fs.existsSync(file)) this.writeText(keyName, randomBytes(32).toString('hex'), linkUnlessTaken)
     const secret = createHmac('sha256', fs.readFileSync(file))
       .update(`${repositoryNameOf(job)} ${job.epoch}`)
       .digest('hex')

@@ -10,8 +10,9 @@ export interface BackupAssignment extends Omit<DataSet, 'project'> {
   host: string
   receiver?: { name: string; address: string } | undefined
   epoch: number
-  /** As in `BackupJob`. */
+  /** As in `BackupJob`, like the next field. */
   secretEpoch?: number | undefined
+  keyVersion?: number | undefined
   isNew: boolean
   /** The revision in which the service last changed, and the hash of the service in that revision. */
   revision: number

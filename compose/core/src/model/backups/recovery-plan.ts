@@ -39,6 +39,10 @@ export interface BackupSettings {
   readOnlyTargets?: FurtherTarget[] | undefined
   /** A random ID. It is independent of the registry, so it outlasts a recovery of the registry. */
   cluster?: string | undefined
+  /** Increases with each rotation. Each sender has its own random key for each value, from which it derives its passwords for the receivers. */
+  keyVersion?: number | undefined
+  /** Admits the transfer of a history. Until the first rotation, that key follows from the password. */
+  historyKey?: string | undefined
 }
 
 export const readableTargets = (settings: BackupSettings | undefined): FurtherTarget[] => [
@@ -96,6 +100,8 @@ export interface BackupJob extends DataSet {
   receiver?: { name: string; address: string } | undefined
   /** After a takeover or a change of the mounts, the epoch from which the password for the receiver is derived. */
   secretEpoch?: number | undefined
+  /** Selects the sender's key from which that password is derived. See `BackupSettings`. */
+  keyVersion?: number | undefined
   /** Of the whole project, on the host that has this job. */
   dataModes?: HostDataModes | undefined
 }

@@ -94,6 +94,7 @@ export async function assignBackups(
       epoch: continues && former ? former.epoch : newEpoch,
       // Another password would end an upload that is under way.
       secretEpoch: staysInPlace ? (former?.secretEpoch ?? (continues ? undefined : former?.epoch)) : undefined,
+      keyVersion: former?.keyVersion,
       isNew: continues && former ? former.isNew : isNew,
       revision: former?.hash === hash ? former.revision : (latest?.number ?? 0),
       mounts,

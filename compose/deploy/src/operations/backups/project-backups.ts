@@ -235,6 +235,7 @@ export class ProjectBackups {
       await changeSettings(resources, recovery)
       return this.#writePlans(data, standbys)
     }
+    if (settings && this.#followKeyVersion(settings.keyVersion)) return this.#writePlans(data, standbys)
     if (data.some((each) => !state.record.backups?.[repositoryNameOf(each)]?.receiver) && !settings?.targets.length) {
       this.hasOnlyReadOnlyTargets = readableTargets(settings).length > 0
       const message = 'no other host can receive the backups. Add a host, or run "docker rollcall backup target URL"'
@@ -258,16 +259,40 @@ export class ProjectBackups {
     this.#rewritesPlans = false
   }
 
+  /** A sender and its receiver must change the key together, so both must be reachable. @returns whether the record has changed */
+  #followKeyVersion(keyVersion: number | undefined): boolean {
+    const { record, unobservedHosts } = this.#deployment.state
+    const outdated = Object.values(record.backups ?? {}).filter(
+      (each) =>
+        each.keyVersion !== keyVersion &&
+        !unobservedHosts.some((name) => name === each.host || name === each.receiver?.name),
+    )
+    for (const assignment of outdated) assignment.keyVersion = keyVersion
+    return outdated.length > 0
+  }
+
   #planOf(host: Host, data: readonly BackedUpData[]): RecoveryPlan {
     const { name: project, record } = this.#deployment.state
     const dataModes = dataModesOn(project, record, host.name)
     const jobs = data.flatMap((each) => {
       const assignment = record.backups?.[repositoryNameOf(each)] as BackupAssignment
-      const { service, dataHost, epoch, secretEpoch, isNew, revision, receiver } = assignment
+      const { service, dataHost, epoch, secretEpoch, keyVersion, isNew, revision, receiver } = assignment
       const { interval, pauseMax } = each.policy
-      return each.host === host
-        ? { project, service, dataHost, epoch, secretEpoch, isNew, interval, pauseMax, revision, receiver, dataModes }
-        : []
+      if (each.host !== host) return []
+      return {
+        project,
+        service,
+        dataHost,
+        epoch,
+        secretEpoch,
+        keyVersion,
+        isNew,
+        interval,
+        pauseMax,
+        revision,
+        receiver,
+        dataModes,
+      }
     })
     const received = Object.values(record.backups ?? {}).flatMap(({ service, dataHost, epoch, receiver }) =>
       receiver?.name === host.name ? { project, service, dataHost, epoch } : [],
@@ -315,8 +340,9 @@ export class ProjectBackups {
   async #addCredentials(plan: RecoveryPlan, data: readonly BackedUpData[]): Promise<void> {
     for (const set of plan.received) {
       const sender = data.find((each) => repositoryNameOf(each) === repositoryNameOf(set))?.host
-      const epoch = this.#deployment.state.record.backups?.[repositoryNameOf(set)]?.secretEpoch ?? set.epoch
-      if (sender) set.credential = (await this.#deployment.recovery.call(sender, 'credentials', [{ ...set, epoch }]))[0]
+      const { state, recovery } = this.#deployment
+      const { secretEpoch: epoch = set.epoch, keyVersion } = state.record.backups?.[repositoryNameOf(set)] ?? {}
+      if (sender) set.credential = (await recovery.call(sender, 'credentials', [{ ...set, epoch, keyVersion }]))[0]
     }
   }
 

@@ -168,7 +168,7 @@ export function jobsOf({ hosts }: Resources, { state }: ProjectWithRevisions, { 
   return backedUpData(state, hosts.all).flatMap((data) => {
     const assignment = state.record.backups?.[repositoryNameOf(data)]
     if (assignment === undefined || !members.includes(data.service)) return []
-    const { epoch, secretEpoch, isNew, revision } = assignment
+    const { epoch, secretEpoch, keyVersion, isNew, revision } = assignment
     const { interval, pauseMax } = data.policy
     return {
       project: state.name,
@@ -176,6 +176,7 @@ export function jobsOf({ hosts }: Resources, { state }: ProjectWithRevisions, { 
       dataHost: '',
       epoch,
       secretEpoch,
+      keyVersion,
       isNew,
       revision,
       interval,

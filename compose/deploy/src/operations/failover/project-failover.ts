@@ -57,6 +57,8 @@ export class ProjectFailover {
   replacesUnarmedPlans = false
   /** The hosts that replace the present standbys if they are suitable, by the name of the unit. */
   standbyTargets: ReadonlyMap<string, string> = new Map()
+  /** The number of a running rotation, which replaces the plans that it has not replaced yet. */
+  keyRotation: number | undefined
   readonly #resources: Resources
   readonly #deployment: ProjectWithRevisions
   readonly #queues = new SerialQueues()
@@ -206,7 +208,8 @@ export class ProjectFailover {
     const areHostsReady = `${prepared}` === `${names}` && hosts.every((host) => hasRecoveryProcess(state, host))
     // The owner can replace the standby of the plan with the spare host.
     const isCurrent = isInForce && hash === before.hash && ownership.standby === unit.standby
-    if (isCurrent && areHostsReady && (ownership.isArmed || !this.replacesUnarmedPlans))
+    const hasCurrentKey = this.keyRotation === undefined || this.keyRotation === before?.keyRotation
+    if (isCurrent && hasCurrentKey && areHostsReady && (ownership.isArmed || !this.replacesUnarmedPlans))
       return this.#release(service, hosts)
     const epoch = Math.max(ownership?.epoch ?? 0, before?.epoch ?? 0, Math.floor(Date.now() / 1000)) + 1
     if (standby && unobservedHosts.includes(unit.spare))
@@ -247,6 +250,7 @@ export class ProjectFailover {
       ...(unit.isGroup ? [settings, jobs, dependencies.toSorted(), hasData && imagesHashOf(state)] : []),
       ...keptHostnamesOf(state, unit).values(),
       ...Object.entries(state.record.dataModes ?? {}).sort(),
+      ...jobs.flatMap(({ keyVersion }) => keyVersion ?? []),
     ])
   }
 
@@ -263,6 +267,7 @@ export class ProjectFailover {
       standby: '',
       hosts: { ...before?.hosts },
       hash: '',
+      keyRotation: before?.keyRotation,
       members: isGroup ? members : undefined,
       ports,
       mounts: summaries.flatMap(({ Labels }) => mountsInLabels(Labels)),
@@ -338,6 +343,7 @@ export class ProjectFailover {
     assignment.preparedHosts = [...plans.keys()].map(({ name }) => name)
     if (plans.size > 1 || unit.standby === '') assignment.hash = hash
     await this.#release(service, [...plans.keys()])
+    assignment.keyRotation = this.keyRotation ?? assignment.keyRotation
   }
 
   #warnOfLeftData({ originals }: RunningUnit, before: FailoverAssignment | undefined): void {

@@ -11,6 +11,8 @@ import { lockProject } from '../../store/project-lock.ts'
 import type { RecoveryHosts } from './recovery-hosts.ts'
 
 const versionKey = 'rollcall/deploy/backup-settings'
+/** Has the number of the last rotation that has changed the settings. */
+const rotationKey = 'rollcall/deploy/backup-keys'
 /** No project can have this name. */
 const lockName = '.backup-settings'
 
@@ -75,6 +77,25 @@ export async function changeSettings(
   } finally {
     await lock.release()
   }
+}
+
+/** Changes the keys once for each rotation. @returns the new `keyVersion`; undefined if the cluster has no settings */
+export async function replaceSettingsKeys(
+  cluster: Cluster,
+  recovery: RecoveryHosts,
+  rotation: number,
+): Promise<number | undefined> {
+  const { kv } = cluster.registry
+  const present = await readSettings(recovery, await settingsVersion(cluster, 'consistent'))
+  if (present === undefined) return undefined
+  if ((await inRegistry(() => kv.text(rotationKey, { consistent: true }))) === `${rotation}`) return present.keyVersion
+  const { keyVersion } = await changeSettings(cluster, recovery, (settings) => {
+    // Unlike the number of a rotation, the version does not repeat after the loss of the registry.
+    settings.keyVersion = settings.version
+    settings.historyKey = randomBytes(32).toString('hex')
+  })
+  await inRegistry(() => kv.put(rotationKey, `${rotation}`))
+  return keyVersion
 }
 
 /** The password of a previous cluster. restic also trims a password from a file. */
