@@ -68,6 +68,10 @@ services:
       UI_HOST_NAMES: "${UI_HOST_NAMES:-}"
       NOTIFY_FORMAT: "${NOTIFY_FORMAT:-}"
       BACKUP_INTERVAL: "${BACKUP_INTERVAL:-}"
+      # The agent refuses other public addresses (docs/reference/ports.md). A flag would stop the previous image after a rollback.
+      ROLLCALL_ALLOW_FROM: "private ${ALLOW_FROM:-}"
+      # On an IPv6 address, Docker hides the sources from the agent.
+      ROLLCALL_HTTP_BIND: "${HTTP_BIND:-0.0.0.0}"
     # The first host (JOIN_IP empty) waits for SERVERS servers and then bootstraps the cluster. The others join it, and retry
     # until they succeed.
     entrypoint: ["/bin/sh", "-c"]

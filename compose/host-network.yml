@@ -45,6 +45,7 @@ services:
       UI_HOST_NAMES: "${UI_HOST_NAMES:-}"
       NOTIFY_FORMAT: "${NOTIFY_FORMAT:-}"
       BACKUP_INTERVAL: "${BACKUP_INTERVAL:-}"
+      ROLLCALL_ALLOW_FROM: "private ${ALLOW_FROM:-}"
       DNS_BIND: "${DNS_BIND:-172.17.0.1}"
       HTTP_BIND: "${HTTP_BIND:-0.0.0.0}"
     entrypoint: ["/bin/sh", "-c"]

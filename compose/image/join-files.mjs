@@ -44,6 +44,8 @@ function passToAgent(socket) {
   const { hostname, port } = new URL(`tcp://${agent}`)
   const upstream = connect({ host: hostname, port: Number(port) })
   upstream.on('error', (error) => console.log(`connection to ${agent} failed: ${error.message}`))
+  // The agent would otherwise take this container's private address for the client's, and serve more than the join.
+  upstream.write('PROXY UNKNOWN\r\n')
   socket.setTimeout(idleTimeout)
   pipeline(socket, upstream, socket, () => upstream.destroy())
 }

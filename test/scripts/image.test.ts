@@ -210,7 +210,7 @@ describe('compose/image/join-files.mjs', () => {
     const exchange = (sent: string) => text(connect(Number(new URL(url).port), '127.0.0.1').end(sent))
     try {
       const handshake = `\x16\x03\x01${'hello'.repeat(100_000)}`
-      assert.equal(await exchange(handshake), handshake)
+      assert.equal(await exchange(handshake), `PROXY UNKNOWN\r\n${handshake}`)
       assert.equal(await (await fetch(`${url}listed`)).text(), 'text of listed')
       assert.equal(await (await fetch(`${url}address`)).text(), '127.0.0.1')
       await new Promise((resolve) => agent.close(resolve))

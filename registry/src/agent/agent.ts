@@ -80,6 +80,7 @@ import { LocalState } from './local/local-state.ts'
 import { Registrations } from './local/registrations.ts'
 import { ForcedLeaves } from './members/forced-leaves.ts'
 import { LivenessCheck } from './members/liveness-check.ts'
+import { type MemberAddresses, memberAddresses } from './members/member-addresses.ts'
 import { poolState } from './members/pool-state.ts'
 import { Pools } from './members/pools.ts'
 import { SuspectedHosts } from './members/suspected-hosts.ts'
@@ -657,6 +658,14 @@ export class Agent implements AgentApi {
   /** Gossip is encrypted, with a configured or a stored key. */
   get encrypted(): boolean {
     return this.#pools.channels.lan.keyring !== undefined
+  }
+
+  requiresGossipKey(pool: Pool): boolean {
+    return this.#pools.channels[pool]?.requiresKey === true
+  }
+
+  memberAddresses(): MemberAddresses {
+    return memberAddresses([...this.members('lan'), ...this.members('wan')], this.peers(), this.#nodeFile)
   }
 
   /** How many members this agent knew before it was stopped; 0 for a fresh one. */

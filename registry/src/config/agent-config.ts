@@ -56,6 +56,8 @@ export interface AgentConfig extends TableSettings {
   bind: string
   advertise: string
   advertiseWan: string
+  /** The networks that may use this agent besides private addresses and members; undefined: every source may. */
+  allowFrom: string[] | undefined
   /** This host has no address that others can reach, so a loopback or link-local one is advertised. */
   offline: boolean
   /** `-client`: where HTTP and DNS listen unless they have addresses of their own. */

@@ -24,6 +24,7 @@ export function debugConfig(config: AgentConfig, version: string): Record<string
     ...aclSettings(config),
     AdvertiseAddrLAN: advertise,
     AdvertiseAddrWAN: advertiseWan,
+    ...(config.allowFrom && { AllowFrom: config.allowFrom }),
     AllowWriteHTTPFrom: http.writers,
     BindAddr: bind,
     Bootstrap: config.bootstrap || config.bootstrapExpect === 1,

@@ -91,8 +91,7 @@ export const optionGroups = [
         key: 'bind_addr',
         flag: 'bind',
         kind: 'text',
-        default: '0.0.0.0',
-        help: 'Address that the cluster ports listen on: an IP address or a template such as {{ GetPrivateIP }}.',
+        help: 'Address that the cluster ports listen on: an IP address or a template such as {{ GetPrivateIP }}. Default: the advertised address. If this host does not have that address, as behind NAT, and in the Docker image, the default is 0.0.0.0.',
       },
       {
         key: 'advertise_addr',
@@ -112,6 +111,13 @@ export const optionGroups = [
         kind: 'text',
         default: '127.0.0.1',
         help: 'Addresses, separated by spaces or commas, that HTTP, DNS and the command line port listen on.',
+      },
+      {
+        key: 'allow_from',
+        flag: 'allow-from',
+        kind: 'list',
+        value: 'network',
+        help: 'Refuse public addresses, except members and these addresses or networks, on the HTTP API, the web UI and unsecured cluster ports. Use `private` to allow no further address. Can be repeated. The environment variable ROLLCALL_ALLOW_FROM adds to the list. Default: no address is refused.',
       },
       {
         key: 'addresses.http',

@@ -1,5 +1,6 @@
 /** Which clients may write over HTTP (`http_config.allow_write_http_from`). */
-import { BlockList, isIP } from 'node:net'
+import { isIP } from 'node:net'
+import { networkFilter } from './allowed-sources.ts'
 
 /**
  * Whether an address is in one of the networks (`10.0.0.0/8`, `::1/128`); IPv4-mapped IPv6 addresses count as IPv4.
@@ -10,7 +11,7 @@ export function writeAccessFilter(
   errors: string[] = [],
 ): ((address: string) => boolean) | undefined {
   if (networks.length === 0) return undefined
-  const allowed = new BlockList()
+  const valid: string[] = []
   for (const network of networks) {
     const [, address = '', bits = ''] = /^([^/]*)\/(\d{1,3})$/.exec(network) ?? []
     const family = isIP(address)
@@ -18,10 +19,7 @@ export function writeAccessFilter(
       errors.push(
         `http_config.allow_write_http_from: expected a network such as "10.0.0.0/8", received ${JSON.stringify(network)}`,
       )
-    } else allowed.addSubnet(address, Number(bits), family === 4 ? 'ipv4' : 'ipv6')
+    } else valid.push(network)
   }
-  return (address) => {
-    const [bare = ''] = address.split('%')
-    return allowed.check(bare, isIP(bare) === 6 ? 'ipv6' : 'ipv4')
-  }
+  return networkFilter(valid)
 }

@@ -27,6 +27,7 @@ import type { ConfigReload } from './config-reload.ts'
 import type { Logger } from './logger.ts'
 import type { Notifications } from './notifications.ts'
 import { serviceResolver } from './service-resolver.ts'
+import type { SourceCheck } from './sources/source-check.ts'
 import { removeStaleSocket, setSocketPermissions } from './unix-socket.ts'
 import { browserHostNames, webPage } from './web-page/web-page.ts'
 
@@ -46,6 +47,7 @@ interface ListenerOptions {
   reload: ConfigReload
   telemetry: Telemetry
   tls: AgentTls
+  sources: SourceCheck | undefined
   facts: OwnFacts
   notifications: Notifications
 }
@@ -66,14 +68,15 @@ export async function openListeners(
   // DNS is closed last, so that names resolve until the end.
   if (config.ports.dns >= 0) ports.dns = await openDns(config, agent, io, options)
   const web = webPage(config, agent, io, options)
-  const served = { ...shared, web }
+  const served = { ...shared, web, clients: options.sources?.clients('api') }
   ports.http = await openHttp('http', dispatcher, served, config, options)
   const openHttps = (own: AgentConfig) =>
     openHttp('https', dispatcher, { ...served, tls: () => options.tls.https }, own, options)
   ports.https = config.explicitPorts.https
     ? await openHttps(config)
     : await openHttpsOfCluster(config, openHttps, options)
-  if (config.ports.rpc >= 0) ports.rpc = await openCommandLinePort(dispatcher, served, config, options)
+  const forCommandLine = { ...served, clients: options.sources?.clients('command line') }
+  if (config.ports.rpc >= 0) ports.rpc = await openCommandLinePort(dispatcher, forCommandLine, config, options)
   // Runs before the listeners close, so that clients that follow the log see its end.
   closers.push(async () => logger.end())
   return ports

@@ -38,6 +38,7 @@ import { openPorts } from './open-ports.ts'
 import { ProcessMetrics } from './process-metrics.ts'
 import { executeRemotely } from './remote-execution.ts'
 import { openNotifySocket, ServiceManager, startAgain } from './service-manager.ts'
+import { expectAllowList, openSourceCheck, sourceFlags } from './sources/agent-sources.ts'
 import { openSyslog, type Syslog } from './syslog.ts'
 import { startTelemetry } from './telemetry-sinks.ts'
 import { startTickTimer } from './tick-timer.ts'
@@ -65,7 +66,7 @@ export async function runAgent(args: readonly string[], asConsul: boolean): Prom
 type Outcome = number | 'restart'
 
 async function runUntilEnd(args: readonly string[], asConsul: boolean): Promise<Outcome> {
-  const readConfig = () => configure(args, hostSystem, asConsul)
+  const readConfig = () => configure([...sourceFlags(process.env), ...args], hostSystem, asConsul)
   const configured = readConfig()
   if ('help' in configured) {
     console.log(configured.help)
@@ -147,16 +148,20 @@ async function run(config: AgentConfig, context: ProcessContext): Promise<Outcom
   const { datacenter, domain } = config
   let identity: HostIdentity | undefined
   let founding: Founding | undefined
+  let opened: Agent | undefined
+  const sources = openSourceCheck(config, { tls, agent: () => opened, log })
   const io = await openIo({
     dataDir: config.dataDir,
     listen: clusterAddresses(config),
     log,
     tls: { credentials: () => tls.rpc, datacenter, domain: domain.replace(/\.$/, '') },
+    peers: sources?.peers,
     checkTls: () => tls.checks(config.nodeName),
     beforeListening: async (disk) => {
       identity = await loadIdentity(disk)
       founding = await loadFounding(disk)
-      if (identity !== undefined) tls.useCluster(clusterTls(identity))
+      if (identity === undefined) expectAllowList(config)
+      else tls.useCluster(clusterTls(identity))
     },
   })
   closers.push(() => io.close())
@@ -173,6 +178,7 @@ async function run(config: AgentConfig, context: ProcessContext): Promise<Outcom
       takesPlain: () => tls.takesPlain,
     },
   })
+  opened = agent
   closers.push(() => agent.stop())
   const telemetry = startTicking(config, agent, io, context)
   telemetry.add(() => tls.readings(io.clock.wall()))
@@ -180,7 +186,7 @@ async function run(config: AgentConfig, context: ProcessContext): Promise<Outcom
   closers.push(() => agent.prepareStop())
   const own = openOwnServices(config, agent, io, tls, closers)
   telemetry.add(() => own.backups.readings())
-  const listening = { logger, banner, closers, reload, telemetry, tls, ...own }
+  const listening = { logger, banner, closers, reload, telemetry, tls, sources, ...own }
   const ports = await openListeners(config, agent, io, listening)
   const watches = openWatches(config, agent, io, { tls, ...own }, context)
   // Before the PID file exists: its reader may send a signal at once.

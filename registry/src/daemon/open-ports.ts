@@ -14,7 +14,7 @@ interface Demands {
   encrypted: boolean
 }
 
-type ListeningConfig = Pick<AgentConfig, 'listen' | 'http' | 'tls' | 'server'> & {
+type ListeningConfig = Pick<AgentConfig, 'listen' | 'http' | 'tls' | 'server' | 'allowFrom'> & {
   bind: string
   ports: Pick<AgentConfig['ports'], 'server' | 'serfLan' | 'serfWan'>
 }
@@ -26,7 +26,7 @@ export function openPorts(
 ): { lines: string[]; warning: string | undefined } {
   const { listen, tls } = config
   const web = (name: string, hosts: readonly string[], port: number, condition = '') =>
-    port < 0 ? [] : [`${name} ${accessOf(hosts, port)}${condition}: ${permissions(config, demands)}`]
+    port < 0 ? [] : [`${name} ${accessOf(hosts, port, admitted(config))}${condition}: ${permissions(config, demands)}`]
   const certificate = tls.https.verifyIncoming ? ', client certificate required' : ''
   const lines = [
     ...web('HTTP', listen.http, ports.http),
@@ -34,7 +34,7 @@ export function openPorts(
     ...(ports.dns < 0 ? [] : [`DNS ${accessOf(listen.dns, ports.dns)}`]),
     `Cluster ports ${agentAccessText(config, demands)}`,
   ]
-  return { lines, warning: openHttp(listen.http, ports.http, demands) }
+  return { lines, warning: config.allowFrom === undefined ? openHttp(listen.http, ports.http, demands) : undefined }
 }
 
 /** Undefined if HTTP is off, for some clients only, or needs a token. */
@@ -48,10 +48,16 @@ function openHttp(hosts: readonly string[], port: number, { policy }: Pick<Deman
 
 const isLocal = (host: string) => isLoopback(host) || host.startsWith('unix://')
 
-function accessOf(hosts: readonly string[], port: number): string {
+/** Undefined if the agent checks no source. */
+function admitted({ allowFrom }: ListeningConfig): string | undefined {
+  return allowFrom && ['private addresses', 'members', ...allowFrom].join(', ')
+}
+
+function accessOf(hosts: readonly string[], port: number, sources?: string): string {
   const where = hosts.map((host) => (host.startsWith('unix://') ? host : at(host, port))).join(', ')
   if (hosts.every(isLocal)) return `listening on ${where} (local connections only)`
-  return `listening on ${where} (open to ${hosts.some(isWildcard) ? 'anyone who can reach this host' : 'anyone who can reach that address'})`
+  const anyone = hosts.some(isWildcard) ? 'anyone who can reach this host' : 'anyone who can reach that address'
+  return `listening on ${where} (open to ${sources ?? anyone})`
 }
 
 function permissions({ http: { writers } }: ListeningConfig, { policy, hasDefaultToken }: Demands): string {
@@ -62,14 +68,16 @@ function permissions({ http: { writers } }: ListeningConfig, { policy, hasDefaul
   return `clients can read all data, and can change it only from ${writers.join(', ')}`
 }
 
-function agentAccessText({ server, bind, ports, tls }: ListeningConfig, { encrypted }: Demands): string {
+function agentAccessText(config: ListeningConfig, { encrypted }: Demands): string {
+  const { server, bind, ports, tls } = config
   const numbers = server ? [ports.server, ports.serfLan, ports.serfWan] : [ports.serfLan]
   const asked = [
     encrypted ? 'the gossip encryption key' : '',
     server && tls.rpc.verifyIncoming ? "a certificate from the cluster's CA" : '',
   ].filter((each) => each !== '')
   const need = asked.length === 0 ? 'authentication is disabled' : `other agents need ${asked.join(' and ')}`
-  return `listening on ${at(bind, numbers.join(', '))}: ${need}`
+  const sources = asked.length < (server ? 2 : 1) ? admitted(config) : undefined
+  return `listening on ${at(bind, numbers.join(', '))}${sources ? ` (open to ${sources})` : ''}: ${need}`
 }
 
 const at = (host: string, port: number | string) => `${host.includes(':') ? `[${host}]` : host}:${port}`

@@ -156,6 +156,11 @@ export class Gossip {
     return entry === undefined || entry.standing === 'pruned' ? undefined : entry.member
   }
 
+  /** Whether the member was removed on purpose, and not only forgotten after a long absence. */
+  isPruned(name: string): boolean {
+    return this.#membership.members.entry(name)?.standing === 'pruned'
+  }
+
   /** Probes of this member were answered over connections or through others, and no datagram has reached it since. */
   losesDatagrams({ address }: Pick<Member, 'address'>): boolean {
     return this.#sourcePorts.isLossy(address)

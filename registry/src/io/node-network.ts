@@ -7,7 +7,8 @@
 import { createSocket, type Socket as UdpSocket } from 'node:dgram'
 import { type AddressInfo, connect, createServer, isIPv4, isIPv6, type Server, type Socket } from 'node:net'
 import { TLSSocket } from 'node:tls'
-import { BadRequest } from '../errors.ts'
+import { BadRequest, Refused } from '../errors.ts'
+import { isPublicAddress } from '../lib/ip.ts'
 import type { Address, Millis } from '../model.ts'
 import { addressText } from './address.ts'
 import { FrameDecoder, frameHeader } from './frames.ts'
@@ -30,6 +31,13 @@ import { tlsFailure } from './node-tls-errors.ts'
 import type { RpcTlsSettings } from './tls-settings.ts'
 
 export type ListenAddresses = Partial<Record<Channel, Address | undefined>>
+
+/** Decides by the source address who may use the cluster ports. */
+export interface PeerCheck {
+  admits(channel: Channel, address: string): boolean
+  /** Records a refusal, and returns the reason for the peer, if there is one to give. */
+  refuse(address: string): string | undefined
+}
 
 export interface NetworkLimits {
   connectTimeout: Millis
@@ -139,6 +147,8 @@ export class NodeNetwork implements Network {
   readonly #watchdog: NodeJS.Timeout
   readonly #tls: PeerTls | undefined
   readonly #acceptor: TlsAcceptor<RpcTlsSettings> | undefined
+  #peers: PeerCheck | undefined
+  #listenAddresses: ListenAddresses = {}
   #closed = false
 
   private constructor(log: Log, halt: (reason: Error) => void, limits: NetworkLimits, tls: PeerTls | undefined) {
@@ -164,8 +174,11 @@ export class NodeNetwork implements Network {
     halt: (reason: Error) => void,
     limits: Partial<NetworkLimits> = {},
     tls?: PeerTls,
+    peers?: PeerCheck,
   ): Promise<NodeNetwork> {
     const network = new NodeNetwork(log, halt, { ...limitsDefault, ...limits }, tls)
+    network.#peers = peers
+    network.#listenAddresses = listen
     try {
       for (const channel of channels) {
         const address = listen[channel]
@@ -272,9 +285,7 @@ export class NodeNetwork implements Network {
     // With port 0 the kernel chooses the TCP port, and UDP must get the same one.
     for (let attempt = 1; ; attempt++) {
       const server = createServer({ noDelay: true, keepAlive: true, keepAliveInitialDelay: 15_000 }, (socket) =>
-        channel === 'rpc' && this.#acceptor !== undefined
-          ? this.#acceptor.accept(socket)
-          : this.#accept(channel, socket),
+        this.#onConnection(channel, socket),
       )
       server.maxConnections = this.#limits.connectionsMax
       const port = await listenTcp(server, channel, address)
@@ -291,11 +302,21 @@ export class NodeNetwork implements Network {
     }
   }
 
+  #onConnection(channel: Channel, socket: Socket): void {
+    const address = socket.remoteAddress
+    // A connection that its peer has reset has no address, but may still have frames to read.
+    if (this.#peers !== undefined && (address === undefined || !this.#peers.admits(channel, address)))
+      refuseSource(socket, address && this.#peers.refuse(address))
+    else if (channel === 'rpc' && this.#acceptor !== undefined) this.#acceptor.accept(socket)
+    else this.#accept(channel, socket)
+  }
+
   #listenUdp(channel: Channel, address: Address): Promise<UdpSocket> {
     if (isIPv6(address.host)) this.#ipv6Channels.add(channel)
     const socket = createSocket({ type: isIPv6(address.host) ? 'udp6' : 'udp4', recvBufferSize: 1024 * 1024 })
     socket.on('message', (bytes, { address: host, port }) => {
-      this.#deliver(() => this.#datagramReceivers.get(channel)?.(bytes, addressText({ host, port })))
+      if (this.#peers?.admits(channel, host) === false) this.#peers.refuse(host)
+      else this.#deliver(() => this.#datagramReceivers.get(channel)?.(bytes, addressText({ host, port })))
     })
     return new Promise((resolve, reject) => {
       socket.once('error', (error) => {
@@ -390,6 +411,7 @@ export class NodeNetwork implements Network {
     const raw = connect({
       host: to.host,
       port: to.port,
+      ...localAddressFor(this.#listenAddresses[channel] ?? this.#listenAddresses.lan, to),
       noDelay: true,
       keepAlive: true,
       keepAliveInitialDelay: 15_000,
@@ -433,11 +455,12 @@ export class NodeNetwork implements Network {
     })
     socket.on('close', () => {
       clearTimeout(timer)
-      const reason = socket.errored as NodeJS.ErrnoException | null
+      const reason = socket.errored as (NodeJS.ErrnoException & { refusal?: string }) | null
       if (channel === 'rpc' && reason !== null) this.#noteTlsRefusal(addressText(to), connection, reason)
       const kind = connection.onNotAnAgent === undefined ? 'closed' : 'refused'
       const message = reason?.code === notAnAgentCode ? reason.message : 'the connection was closed without a response'
-      for (const failed of connection.onNotAnAgent ?? []) this.#fail(failed, notAnAgentError(message))
+      for (const failed of connection.onNotAnAgent ?? [])
+        this.#fail(failed, reason?.refusal === undefined ? notAnAgentError(message) : new Refused(message))
       connection.onNotAnAgent = undefined
       this.#retired.delete(connection)
       // Otherwise a newer connection has replaced this one, and replies can still arrive there.
@@ -508,7 +531,7 @@ export class NodeNetwork implements Network {
   /** Closes a connection on which something other than a frame arrived. */
   #closeDamaged(channel: Channel, socket: Socket, bytes: Uint8Array, error: Error): void {
     const { remoteAddress, remotePort } = socket
-    const refusal = channel === 'rpc' ? refusalReason(bytes) : undefined
+    const refusal = refusalReason(channel, bytes)
     const message =
       refusal === undefined
         ? `closed the connection with ${remoteAddress}: the peer is not an agent, or the data is corrupt`
@@ -603,6 +626,18 @@ function limitSilence(socket: Socket, decoder: FrameDecoder, silenceMax: Millis)
   })
 }
 
+/** Unlike `refuseConnection` alone, ends the connection also if the peer keeps sending. */
+function refuseSource(socket: Socket, reason: string | undefined): void {
+  refuseConnection(socket, reason ? `${refusalPrefix}${reason}` : '')
+  setTimeout(() => socket.destroy(), flushWait).unref()
+}
+
+/** A peer that checks sources knows only the public address at which this agent listens. The kernel may prefer another address. */
+function localAddressFor(own: Address | undefined, to: Address): { localAddress?: string } {
+  if (own === undefined || !isPublicAddress(own.host) || !isPublicAddress(to.host)) return {}
+  return isIPv6(own.host) === isIPv6(to.host) ? { localAddress: own.host } : {}
+}
+
 function remoteText({ remoteAddress: host, remotePort: port }: Socket): ApparentSource {
   return host === undefined || port === undefined ? undefined : addressText({ host, port })
 }
@@ -618,7 +653,7 @@ function notAnAgentError(message: string): Error {
   return Object.assign(new Error(message), { code: notAnAgentCode })
 }
 
-/** Precedes the reason when a server closes a connection after the TLS handshake. As a frame length it would be too long. */
+/** Precedes the reason when an agent closes a connection because of its source or its certificate. As a frame length it would be too long. */
 const refusalPrefix = 'REFUSED: '
 /** The TLS alert `certificate_required`, which tells a plain client that TLS is required here. */
 const plainRefusal = Buffer.from([0x15, 3, 3, 0, 2, 2, 116])
@@ -634,10 +669,10 @@ function refusedCertificate(socket: TLSSocket): string {
 }
 
 /** Why a server has closed the connection, if it says. */
-function refusalReason(bytes: Uint8Array): string | undefined {
+function refusalReason(channel: Channel, bytes: Uint8Array): string | undefined {
   const text = Buffer.from(bytes.subarray(0, 300)).toString('latin1')
   if (text.startsWith(refusalPrefix)) return text.slice(refusalPrefix.length).replace(/[^ -~]/g, '.')
-  const isAlert = bytes[0] === 0x15 && bytes[1] === 3
+  const isAlert = channel === 'rpc' && bytes[0] === 0x15 && bytes[1] === 3
   return isAlert
     ? 'the server accepts only TLS (verify_incoming); set verify_outgoing and ca_file on this agent'
     : undefined

@@ -10,7 +10,7 @@ import { type CheckTls, Dialer } from './node-dialer.ts'
 import { NodeDisk } from './node-disk.ts'
 import { nodeIssuers } from './node-issuers.ts'
 import { NameResolver } from './node-name-resolver.ts'
-import { type NetworkLimits, NodeNetwork } from './node-network.ts'
+import { type NetworkLimits, NodeNetwork, type PeerCheck } from './node-network.ts'
 import type { PeerTls } from './node-peer-tls.ts'
 import { probe } from './node-probe.ts'
 import { ProcessRunner } from './node-process-runner.ts'
@@ -27,6 +27,8 @@ interface IoOptions {
   limits?: Partial<NetworkLimits>
   /** TLS between agents. */
   tls?: PeerTls
+  /** Absent: the cluster ports take every source. */
+  peers?: PeerCheck | undefined
   /** Called with the data directory before any peer can connect. */
   beforeListening?: (disk: Disk) => Promise<void>
   /** The TLS settings of checks. If absent, or if it returns undefined, checks trust this machine's CAs. */
@@ -50,6 +52,7 @@ export async function openIo({
   halt,
   limits,
   tls,
+  peers,
   checkTls,
   beforeListening,
 }: IoOptions): Promise<NodeIo> {
@@ -71,7 +74,7 @@ export async function openIo({
   let network: NodeNetwork
   try {
     await beforeListening?.(disk)
-    network = await NodeNetwork.open(listen, log, stop, limits, tls)
+    network = await NodeNetwork.open(listen, log, stop, limits, tls, peers)
   } catch (error) {
     await close()
     throw error

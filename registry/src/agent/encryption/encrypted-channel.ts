@@ -114,6 +114,11 @@ export class EncryptedChannel implements Network {
     return this.#keyring
   }
 
+  /** Whether everything that is not encrypted with one of the keys is dropped. */
+  get requiresKey(): boolean {
+    return this.#keyring !== undefined && this.#rules.verifyIncoming
+  }
+
   /** Sets the keyring and the rules, with immediate effect. */
   protect(keyring: Keyring | undefined, rules: EncryptionRules): void {
     this.#keyring = keyring

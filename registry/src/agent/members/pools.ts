@@ -11,6 +11,7 @@ import { Gossip, type GossipEvent, lanConfig, wanConfig } from '../../gossip/gos
 import type { StateRecord } from '../../gossip/message.ts'
 import { addressText } from '../../io/address.ts'
 import type { Io, Network } from '../../io/io.ts'
+import { isPublicAddress } from '../../lib/ip.ts'
 import { codeText } from '../../lib/message-codes.ts'
 import { isLive, type Member, type Millis, type NodeName } from '../../model.ts'
 import { majority } from '../../raft/quorum.ts'
@@ -96,6 +97,7 @@ export class Pools {
     const open = (pool: Pool, network: Network) =>
       new GossipPool({ ...options.io, network }, pool, this.#gossip(pool), (event) => {
         this.#log.event(pool, event)
+        if ('member' in event) this.#rememberAddress(pool, event.member)
         if (pool === 'lan' && 'member' in event) {
           this.#unheard.delete(event.member.name)
           if (event.type !== 'failed') this.#refused.delete(event.member.name)
@@ -413,6 +415,14 @@ export class Pools {
   #savedAddresses(): string[] {
     const { nodeFile, agent } = this.#options
     return nodeFile.members.filter((address) => address !== addressText(agent.advertise.lan))
+  }
+
+  /** Gossip forgets a member after three days. An agent that checks sources must still know the address when that member returns. */
+  #rememberAddress(pool: Pool, { name, address, tags }: Member): void {
+    const { nodeFile } = this.#options
+    if (this.#left || tags.id === nodeFile.id) return
+    const isKept = isPublicAddress(address.host) && !this[pool]?.gossip.isPruned(name)
+    void nodeFile.savePublicAddress(`${pool}/${name}`, isKept ? address.host : undefined)
   }
 
   /** Saves the first members at once, and later changes after a pause. */

@@ -4,6 +4,7 @@
  */
 import { Corrupt, TooNew } from '../../errors.ts'
 import { unfitReason } from '../../gossip/message.ts'
+import { addressText } from '../../io/address.ts'
 import type { Io } from '../../io/io.ts'
 import type { Member, NodeId } from '../../model.ts'
 import type { Configuration } from '../../raft/message.ts'
@@ -15,7 +16,18 @@ const formatVersion = 1
 const uuid = /^[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}$/
 
 type Field =
-  'format' | 'id' | 'members' | 'hosts' | 'wan' | 'left' | 'cluster' | 'voters' | 'former' | 'build' | 'abandoned'
+  | 'format'
+  | 'id'
+  | 'members'
+  | 'hosts'
+  | 'wan'
+  | 'public'
+  | 'left'
+  | 'cluster'
+  | 'voters'
+  | 'former'
+  | 'build'
+  | 'abandoned'
 type Loaded = Partial<Record<Field, unknown>>
 
 export type KnownHost = Pick<Member, 'name' | 'address' | 'tags'>
@@ -49,6 +61,8 @@ class OpenNodeFile {
   hosts: readonly KnownHost[]
   /** Servers of other datacenters. */
   wan: WanAddress[]
+  /** The public address of each member that was never pruned, however long the member has been away. */
+  publicAddresses: Readonly<Record<string, string>>
   /** The id was created at this start. */
   isNew: boolean
   /** The id was set by the operator (`-node-id`) and cannot be replaced. */
@@ -79,11 +93,12 @@ class OpenNodeFile {
     this.isIdGiven = given !== undefined
     this.#hadLeft = loaded?.left === true
     // As in Serf, the members are dropped at the next start without `rejoin`, not at the leave.
-    const { members, hosts, wan } = (this.#hadLeft && !rejoin ? undefined : loaded) ?? {}
+    const { members, hosts, wan, public: addresses } = (this.#hadLeft && !rejoin ? undefined : loaded) ?? {}
     // Invalid entries are skipped.
     this.members = Array.isArray(members) ? members.filter((each) => typeof each === 'string') : []
     this.hosts = Array.isArray(hosts) ? hosts.filter(isKnownHost) : []
     this.wan = wanAddresses(wan)
+    this.publicAddresses = Object.fromEntries(Object.entries(addresses ?? {}).filter(([, each]) => textOf(each)))
     this.cluster = textOf(loaded?.cluster) ?? ''
     this.voters = typeof loaded?.voters === 'number' ? loaded.voters : 0
     this.damagedId = textOf(loaded?.former) ?? ''
@@ -104,6 +119,20 @@ class OpenNodeFile {
   /** As `saveMembers`, for servers of other datacenters. */
   saveWan(wan: WanAddress[]): Promise<void> {
     return this.#update({ wan })
+  }
+
+  /** As `saveMembers`, for one member's public address. @param address undefined to forget the member */
+  savePublicAddress(member: string, address: string | undefined): Promise<void> {
+    const { [member]: former, ...others } = this.publicAddresses
+    if (address !== undefined) return this.#update({ publicAddresses: { ...this.publicAddresses, [member]: address } })
+    if (former === undefined) return this.#saving
+    // An agent that is left alone keeps its last list of members, which would still admit the address.
+    const formerPrefix = addressText({ host: former, port: 0 }).slice(0, -1)
+    return this.#update({
+      publicAddresses: others,
+      members: this.members.filter((each) => !each.startsWith(formerPrefix)),
+      hosts: this.hosts.filter((each) => each.address.host !== former),
+    })
   }
 
   /** Records that this agent has left: the next start does not rejoin the saved members, unless `rejoin_after_leave` is set. */
@@ -172,6 +201,7 @@ class OpenNodeFile {
       members: this.members,
       hosts: this.hosts.length > 0 ? this.hosts : undefined,
       wan: this.wan,
+      public: Object.keys(this.publicAddresses).length > 0 ? this.publicAddresses : undefined,
       left: this.#hasLeft,
       cluster: this.cluster,
       voters: this.voters,

@@ -3,7 +3,7 @@
 import { isIP } from 'node:net'
 import { BadRequest } from '../../errors.ts'
 import { typedText } from '../../formats/typed-values.ts'
-import { isLoopback } from '../../lib/ip.ts'
+import { canonicalIp, isLoopback } from '../../lib/ip.ts'
 import type { HostSystem } from '../host-system.ts'
 import { isSpecial, networksByRfc, within } from './address-filters.ts'
 import { expandTemplates } from './address-templates.ts'
@@ -165,6 +165,12 @@ export function advertiseAddress(given: string, bind: string, host: HostSystem, 
     )
   }
   return candidates[0]?.address ?? ''
+}
+
+/** Where the cluster ports listen without -bind. Behind NAT or a published port, the agent cannot know at which address traffic arrives. */
+export function defaultBind(advertise: string, host: HostSystem): string {
+  const isOwn = host.addresses().some(({ address }) => address === canonicalIp(advertise))
+  return isOwn || isLoopback(advertise) ? advertise : '0.0.0.0'
 }
 
 function lastingAddress(wide: readonly HostAddress[], errors: string[]): string {

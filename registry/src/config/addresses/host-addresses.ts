@@ -19,7 +19,7 @@ export interface HostAddress {
 
 /** The addresses of all interfaces that are up, including loopback, in the system's order. */
 export function hostAddresses(): HostAddress[] {
-  const route = defaultInterface(readableText('/proc/net/route'))
+  const route = defaultRoute()?.[0]
   const temporary = temporaryAddresses(readableText('/proc/net/if_inet6'))
   return Object.entries(networkInterfaces()).flatMap(([name, addresses]) => {
     const flags = flagsOf(name, addresses?.[0]?.internal === true)
@@ -34,13 +34,21 @@ export function hostAddresses(): HostAddress[] {
   })
 }
 
-/** The interface of the IPv4 default route with the smallest metric, from /proc/net/route. */
-function defaultInterface(table: string): string | undefined {
-  return table
+/** The next hop of the IPv4 default route. */
+export function defaultGateway(): string | undefined {
+  const digits = defaultRoute()?.[2]
+  if (digits === undefined) return undefined
+  // The kernel prints the address as a number in the processor's byte order.
+  return new Uint8Array(Uint32Array.of(Number.parseInt(digits, 16)).buffer).join('.')
+}
+
+/** The columns of the IPv4 default route with the smallest metric. */
+function defaultRoute(): string[] | undefined {
+  return readableText('/proc/net/route')
     .split('\n')
     .map((line) => line.split('\t'))
     .filter(([, target, , , , , , mask]) => target === '00000000' && mask === '00000000')
-    .sort((a, b) => Number(a[6]) - Number(b[6]))[0]?.[0]
+    .sort((a, b) => Number(a[6]) - Number(b[6]))[0]
 }
 
 /** The addresses with `IFA_F_TEMPORARY`, from /proc/net/if_inet6. */

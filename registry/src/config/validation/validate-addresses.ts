@@ -1,6 +1,7 @@
 /** The addresses and ports to listen on and to advertise. */
 import {
   advertiseAddress,
+  defaultBind,
   oneAddress,
   reachableAddresses,
   rejectUnspecified,
@@ -8,21 +9,25 @@ import {
   severalAddresses,
 } from '../addresses/agent-addresses.ts'
 import type { AgentConfig } from '../agent-config.ts'
+import { allowedNetworks } from '../allowed-sources.ts'
 import type { OptionReader } from '../option-reader.ts'
 import type { OptionKey } from '../option-table.ts'
 import type { ValidationContext } from './validation-context.ts'
 
 export function validateAddresses(
-  { has, text }: OptionReader,
+  { has, text, list }: OptionReader,
   { host, errors, warnings }: ValidationContext,
   notes: string[],
 ) {
   const one = (key: OptionKey) => oneAddress(key, text(key), host, errors)
-  const bind = one('bind_addr')
-  const advertise = advertiseAddress(text('advertise_addr'), bind, host, errors)
+  const givenBind = has('bind_addr') ? one('bind_addr') : undefined
+  const advertise = advertiseAddress(text('advertise_addr'), givenBind ?? '0.0.0.0', host, errors)
   const advertiseWan = has('advertise_addr_wan') ? one('advertise_addr_wan') : advertise
   rejectUnspecified('advertise_addr_wan', advertiseWan, errors)
-  const offline = !has('advertise_addr') && advertise !== bind && reachableAddresses(host).length === 0
+  const lanBind = givenBind ?? defaultBind(advertise, host)
+  // Servers of other datacenters use the server port too, and one socket cannot listen on two addresses.
+  const bind = givenBind ?? (advertiseWan === advertise ? lanBind : '0.0.0.0')
+  const offline = !has('advertise_addr') && advertise !== givenBind && reachableAddresses(host).length === 0
   reportAdvertiseAddress({ bind, advertise, host, warnings, notes })
   const context = { host, errors, warnings }
   const clients = severalAddresses('client_addr', text('client_addr'), context)
@@ -35,7 +40,7 @@ export function validateAddresses(
     dns: has('addresses.dns')
       ? severalAddresses('addresses.dns', text('addresses.dns'), { ...context, interfaces: true })
       : clients,
-    serfLan: has('serf_lan') ? one('serf_lan') : bind,
+    serfLan: has('serf_lan') ? one('serf_lan') : lanBind,
     serfWan: has('serf_wan') ? one('serf_wan') : bind,
   }
   const mode = text('unix_sockets.mode')
@@ -47,7 +52,8 @@ export function validateAddresses(
     group: text('unix_sockets.group') || undefined,
     mode: mode === '' ? undefined : Number.parseInt(mode, 8),
   }
-  return { bind, advertise, advertiseWan, offline, clients, listen, sockets }
+  const allowFrom = allowedNetworks(list('allow_from'), errors)
+  return { bind, advertise, advertiseWan, allowFrom, offline, clients, listen, sockets }
 }
 
 export function validatePorts(

@@ -10,10 +10,16 @@ import { clientOf, refuseConnection, TlsAcceptor } from '../../io/node-tls-accep
 import type { TlsCredentials } from '../../io/node-tls-credentials.ts'
 import { tlsFailure, untrustedCodes } from '../../io/node-tls-errors.ts'
 
+/**
+ * What compose/image/join-files.mjs sends before the bytes of a client: the line of the PROXY protocol for an unknown source. The line
+ * only lowers trust, so anybody may send it.
+ */
+const relayPreface = 'PROXY UNKNOWN\r\n'
+
 /** @param take gets each connection whose client may speak */
 export function httpsAcceptor(
   credentials: () => TlsCredentials | undefined,
-  take: (socket: Socket) => void,
+  take: (socket: Socket, isRelayed: boolean) => void,
   log: Log = () => {},
 ): TlsAcceptor {
   const throttle = new LogThrottle(log)
@@ -21,7 +27,16 @@ export function httpsAcceptor(
     const message = `rejected a client because verify_incoming_https is set: ${problem}`
     throttle.warn(`${problem} ${from.replace(/:\d+$/, '')}`, performance.now(), 'http', message, { from })
   }
-  return new TlsAcceptor({
+  /** The relayed connections by client address, because the socket is another object after the handshake. */
+  const relayed = new Set<string>()
+  const acceptRelayed = (socket: Socket, rest: Buffer, acceptor: TlsAcceptor) => {
+    const client = clientOf(socket)
+    relayed.add(client)
+    socket.once('close', () => relayed.delete(client))
+    acceptor.accept(socket)
+    if (rest.length > 0) socket.emit('data', rest)
+  }
+  const acceptor: TlsAcceptor = new TlsAcceptor({
     credentials,
     // A browser would ask its user for a certificate.
     requestCertificate: false,
@@ -29,12 +44,14 @@ export function httpsAcceptor(
     alertWithoutCertificate: true,
     protocols: ['http/1.1'],
     onSecure: (socket, { settings }) => {
-      if (!settings.verifyIncoming || socket.authorized) return take(socket)
+      if (!settings.verifyIncoming || socket.authorized) return take(socket, relayed.has(clientOf(socket)))
       const problem = certificateError(socket)
       warn(clientOf(socket), problem)
       refuseClient(socket, problem)
     },
     onPlain: (socket, first) => {
+      if (first.toString('latin1', 0, relayPreface.length) === relayPreface && !relayed.has(clientOf(socket)))
+        return acceptRelayed(socket, first.subarray(relayPreface.length), acceptor)
       // The answer of Go's server to plain HTTP.
       const answer = 'HTTP/1.0 400 Bad Request\r\n\r\nClient sent an HTTP request to an HTTPS server.\n'
       refuseConnection(socket, /^[A-Z]+(?: |$)/.test(first.toString('latin1', 0, 8)) ? answer : '')
@@ -46,6 +63,7 @@ export function httpsAcceptor(
       log('debug', 'http', 'TLS handshake failed', fields)
     },
   })
+  return acceptor
 }
 
 /** Refuses with a message: no alert can be sent after the handshake, and the client would see a broken connection. */

@@ -21,6 +21,7 @@ import { lingerBeforeClosing } from './lingering-close.ts'
 import { type NodeListener, nodeRequest, writeResponse } from './node-request.ts'
 import { handleParseErrors, type LatestRequest } from './parse-errors.ts'
 import { StalledResponses } from './stalled-responses.ts'
+import { type ClientCheck, Strangers } from './strangers.ts'
 
 export interface HttpListener {
   host: string
@@ -43,6 +44,8 @@ export interface ServeOptions {
   log?: Log
   /** The limit of connections per client; absent: no limit. */
   connections?: ConnectionLimit
+  /** Absent: every source is served. Without effect for a Unix socket. */
+  clients?: ClientCheck | undefined
   /** Size limit of the request line and headers. Must be above 4096, which the fast lane reads without this check. */
   headBytesMax?: number | undefined
   /** Timeouts for clients that send slowly. */
@@ -112,10 +115,15 @@ export async function serve(dispatcher: Dispatcher, options: ServeOptions): Prom
     },
     timeouts: { ...timeouts, keepAlive: keepAliveMillis, write: timeouts.request },
   })
-  const secure = options.tls && httpsAcceptor(options.tls, (socket) => fastLane.take(socket), log)
+  const clients = options.host.startsWith('/') ? undefined : options.clients
+  const strangers = clients && new Strangers(dispatcher, clients)
+  const take = (socket: Socket, isRelayed = false) => {
+    if (strangers?.take(socket, isRelayed) !== true) fastLane.take(socket)
+  }
+  const secure = options.tls && httpsAcceptor(options.tls, take, log)
   server.on('connection', (socket) => {
     if (connections !== undefined && !isAdmitted(connections, socket)) return
-    if (secure === undefined) fastLane.take(socket)
+    if (secure === undefined) take(socket)
     else secure.accept(socket)
   })
   const bringsArchive = ({ method = '', url = '' }: IncomingMessage) =>
@@ -132,6 +140,7 @@ export async function serve(dispatcher: Dispatcher, options: ServeOptions): Prom
       closeServer(server, fastLane, () => {
         isClosing = true
         stalled.close()
+        strangers?.close()
         secure?.closePending()
       }),
   }
