@@ -37,6 +37,7 @@ import type {
   Term,
   UserEvent,
 } from '../model.ts'
+import type { AclCommand } from '../store/acl/acl-commands.ts'
 import type { SecurityStage } from '../store/cluster-security.ts'
 import type { Applied, Command } from '../store/command.ts'
 import type { ReplacementPair, ReplacementRow } from '../store/replacement.ts'
@@ -227,6 +228,8 @@ export interface AgentApi extends SelfApi, StateApi, MembersApi {
    * @throws Refused, NoLeader, Stopped
    */
   bootstrapAcl(token: AclTokenDefinition): Promise<void>
+  /** Changes a person's token with the authority of this server, for a request with its own agent token. @throws as `write` */
+  writeAclAsServer(command: AclCommand): Promise<void>
   /** How far the leader has copied access control from the primary datacenter. @throws NoLeader, Stopped */
   aclReplication(): Promise<AclReplicationStatus>
   readonly coordinates: CoordinatesApi

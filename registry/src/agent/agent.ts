@@ -36,6 +36,7 @@ import {
 } from '../model.ts'
 import type { Replica } from '../replica/replica.ts'
 import { expectKnownFormat } from '../replica/restore.ts'
+import type { AclCommand } from '../store/acl/acl-commands.ts'
 import type { Command } from '../store/command.ts'
 import { hasPeersOf } from '../store/network/network-peers.ts'
 import { Store } from '../store/store.ts'
@@ -97,6 +98,7 @@ import { Observer } from './rpc/observer.ts'
 import type { Replication } from './rpc/replication.ts'
 import { RpcChannel } from './rpc/rpc-channel.ts'
 import { ServerReplication } from './rpc/server-replication.ts'
+import { ServerAclWrites } from './security/people-tokens.ts'
 import { type AgentParts, ClusterSecuritySetup } from './security/security-setup.ts'
 import { unprotected } from './security/unprotected.ts'
 import { ServerRole } from './server-role.ts'
@@ -149,6 +151,7 @@ export class Agent implements AgentApi {
   readonly logins: Logins
   readonly #protection: ClusterSecuritySetup | undefined
   readonly security: SecurityApi
+  readonly #serverAclWrites: ServerAclWrites
   /** The agent as DNS sees it. */
   readonly dns: DnsAccess
   readonly datacenters: DatacenterRouter
@@ -294,6 +297,7 @@ export class Agent implements AgentApi {
     const parts = { io, expectServer, rpc, forward, replication, store, pools, keyrings, acl }
     this.#protection = openClusterSecurity(options, parts)
     this.security = this.#protection ?? unprotected()
+    this.#serverAclWrites = new ServerAclWrites({ rpc, forward, datacenter, server })
     this.suspects = this.#openSuspectedHosts()
     this.dns = new DnsAccess(this, io.log)
   }
@@ -468,6 +472,11 @@ export class Agent implements AgentApi {
     const request: AclBootstrapRequest = { cluster: this.#replication.cluster, token }
     await this.#forward.requestChange('acl.bootstrap', request, async () => this.#server?.aclBootstrap.make(token))
     await this.read('default')
+  }
+
+  async writeAclAsServer(command: AclCommand): Promise<void> {
+    this.#expectRunning()
+    await this.#serverAclWrites.write(command)
   }
 
   async aclReplication(): Promise<AclReplicationStatus> {

@@ -16,6 +16,13 @@ import type {
 } from '../api/network-peers.ts'
 import { noticeShape } from '../api/notice-shape.ts'
 import type { Notice } from '../api/notices.ts'
+import {
+  type Person,
+  type PersonGrant,
+  type PersonRequest,
+  type PersonShape,
+  peoplePath,
+} from '../api/plugin/people.ts'
 import { type RotationStatus, rotationPath } from '../api/plugin/rotation.ts'
 import type { ProjectShape } from '../api/project-shapes.ts'
 import type { HostResources } from '../api/resources.ts'
@@ -435,6 +442,17 @@ export class Client {
     /** Ends the old secrets of a rotation in the phase `switched`. Can be repeated. */
     retire: async (): Promise<RotationStatus> =>
       this.#json<RotationStatus>(await this.#ok({ method: 'PUT', path: `${rotationPath}/retire` })),
+  }
+
+  /** The tokens of laptops and of read-only colleagues. Requires a management token, or the server's own agent token. */
+  readonly people = {
+    list: async (): Promise<PersonShape[]> => (await this.#read<PersonShape[]>(peoplePath)).value,
+    /** Returns the same token for the same laptop. */
+    grant: async (request: PersonRequest): Promise<PersonGrant> =>
+      this.#json(await this.#ok({ method: 'PUT', path: peoplePath, body: JSON.stringify(request) })),
+    /** @throws UnexpectedAnswer 404 for an unknown name */
+    revoke: async (name: string): Promise<Person> =>
+      this.#json(await this.#ok({ method: 'DELETE', ...agentPath(`${peoplePath}/`, name) })),
   }
 
   /** The Raft servers and Autopilot, the level of the formats, and the cluster's events. */

@@ -28,6 +28,8 @@ export interface Endpoint {
   subject?: Resource
   /** Answers 401 while access control is off. */
   needsAcl?: true
+  /** The response has no secret that Rollcall can recognize, so the token of a read-only colleague may get it. */
+  isRedacted?: true
   /** The name in the path is a secret, and stays out of logs. */
   hasSecretName?: true
   /** Without a name in the path, `?id=` gives it: an id such as `http://x` cannot be sent in a path, which clients clean. */

@@ -39,6 +39,7 @@ import { namingEndpoints } from './endpoints/rollcall/names.ts'
 import { networkPeerEndpoints } from './endpoints/rollcall/network-peers.ts'
 import { noticeEndpoints } from './endpoints/rollcall/notices.ts'
 import { notificationEndpoints } from './endpoints/rollcall/notifications.ts'
+import { peopleEndpoints } from './endpoints/rollcall/people.ts'
 import { projectEndpoints } from './endpoints/rollcall/projects.ts'
 import { resourceEndpoints } from './endpoints/rollcall/resources.ts'
 import { securityEndpoints } from './endpoints/rollcall/security.ts'
@@ -117,6 +118,7 @@ export const endpointSections: readonly EndpointSection[] = [
       clusterEventEndpoints,
       aclWhyEndpoints,
       securityEndpoints,
+      peopleEndpoints,
       clockEndpoints,
       levelEndpoints,
       namingEndpoints,

@@ -394,6 +394,10 @@ export class SingleNode {
         if (!self.hasLeader) throw new NoLeader()
         self.apply({ type: 'acl.bootstrap', token })
       },
+      async writeAclAsServer(command) {
+        if (!self.hasLeader) throw new NoLeader()
+        self.apply(command)
+      },
       aclReplication: async () => self.aclReplication,
       async renewSession(id) {
         if (!self.hasLeader) throw new NoLeader()

@@ -19,6 +19,7 @@ import type {
   WriteResult,
 } from '../agent-api.ts'
 import { emptyPoolState } from '../members/pool-state.ts'
+import { isOwnServerToken } from '../security/people-tokens.ts'
 import {
   expectKnown,
   missingForReplacedChecks,
@@ -78,6 +79,10 @@ export function authorizedApi(agent: AgentApi, access: TokenAccess): AgentApi {
     suspects: restrictedSuspects(agent, rows),
     logins: restrictedLogins(agent.logins, rows, expect),
     bootstrapAcl: (token) => agent.bootstrapAcl(token),
+    async writeAclAsServer(command) {
+      if (!isOwnServerToken(agent, access)) throw new PermissionDenied(undefined, need('acl', 'write'))
+      return agent.writeAclAsServer(command)
+    },
     aclReplication: () => agent.aclReplication(),
     async renewSession(id) {
       const needed = sessionPermission(id, agent.view)

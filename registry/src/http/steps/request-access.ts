@@ -9,6 +9,7 @@ import type { Answer, ApiContext, EndpointCall, EndpointHandler } from '../endpo
 import { inSlices } from '../json/list-response.ts'
 import { RequestLimit } from '../request-limit.ts'
 import { accessOf } from '../request-token.ts'
+import { refuseReadOnlyColleague } from './read-only-colleague.ts'
 
 /** Data that is kept for as long as a token's rights stay the same. */
 interface TokenScope {
@@ -81,6 +82,7 @@ export class RequestAccess {
     if (access.origin === 'anonymous' && address !== undefined) {
       agent.security.onRequestWithoutToken(address, request.headers['user-agent'] ?? '')
     }
+    refuseReadOnlyColleague(call, access)
     expectPermission(call, authorizer)
     let known = this.#scopes.get(access)
     if (known?.authorizer !== authorizer) {

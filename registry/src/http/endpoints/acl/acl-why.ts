@@ -21,6 +21,7 @@ import { parsePath, splitTarget } from '../../request-target.ts'
 import { accessOf } from '../../request-token.ts'
 import { type HttpResponse, json } from '../../response.ts'
 import { endpointCall } from '../../router.ts'
+import { refuseReadOnlyColleague } from '../../steps/read-only-colleague.ts'
 import { FailedRead } from '../../store-reads.ts'
 import { aclId, expectAcl } from './acl-requests.ts'
 
@@ -73,6 +74,7 @@ async function explain(call: EndpointCall): Promise<HttpResponse<AclReasonShape>
   // A real request also catches up before it is refused.
   await acl.catchUp()
   const caller = accessOf(call)
+  refuseReadOnlyColleague(call, caller)
   const own = askedToken(call, name !== '')
   const authorizer = new AskedAuthorizer(own.authorizer)
   const restricted = authorizedApi(dryRunApi(call.api), { ...own, authorizer })

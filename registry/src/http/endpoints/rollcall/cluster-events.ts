@@ -23,6 +23,7 @@ export const clusterEventEndpoints: Endpoints = {
     summary:
       'Lists cluster events and their causes, oldest first. Filter with `?limit=`, `?since=`, `?kind=`, `?service=` and `?node=`.',
     permission: 'rows',
+    isRedacted: true,
     answer: list,
   },
 }

@@ -15,12 +15,14 @@ export const clusterStatusEndpoints: Endpoints = {
   'GET /v1/rollcall/status': {
     summary: 'Returns the problems, hosts and services that the web UI shows.',
     permission: 'rows',
+    isRedacted: true,
     datacenter: 'checked',
     answer: status,
   },
   'GET /v1/rollcall/instances': {
     summary: 'Returns the instances of a service (`?service=`) as the web UI shows them.',
     permission: 'rows',
+    isRedacted: true,
     datacenter: 'checked',
     answer: instances,
   },
@@ -28,6 +30,7 @@ export const clusterStatusEndpoints: Endpoints = {
     summary:
       'Predicts how losing hosts would affect services, writes and locks. Repeat `?host=` for each host (default: this host).',
     permission: 'rows',
+    isRedacted: true,
     datacenter: 'checked',
     answer: whatIf,
   },

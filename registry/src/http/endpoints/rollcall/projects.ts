@@ -16,6 +16,7 @@ export const projectEndpoints: Endpoints = {
   'GET /v1/rollcall/projects': {
     summary: 'Lists the multi-host Compose projects with their services and containers.',
     permission: 'rows',
+    isRedacted: true,
     datacenter: 'checked',
     answer: list,
   },
