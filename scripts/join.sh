@@ -2,16 +2,16 @@
 # Adds this host to a cluster, or creates a cluster on the first host. You can run it again at any time.
 #
 # Usage:
-#   scripts/join.sh [OPTIONS] [JOIN_IP]                 create a cluster, or join the cluster of JOIN_IP
-#   scripts/join.sh --secure [OPTIONS] [JOIN_IP TOKEN]  do the same for a secured cluster
+#   scripts/join.sh [OPTIONS] [JOIN_IP TOKEN]           create a secured cluster, or join the cluster of JOIN_IP
+#   scripts/join.sh --insecure [OPTIONS] [JOIN_IP]      do the same for an unsecured cluster
 #   scripts/join.sh --tunnel [OPTIONS] [JOIN_IP TOKEN]  do the same for a cluster with hosts behind NAT
 #   scripts/join.sh [OPTIONS] USER@HOST...              set up this host, then the other hosts over SSH
 #   scripts/join.sh --hand-out                          print a join command to run on another host
 #
 # Arguments:
 #   JOIN_IP              Address or name of any host that is already a member. Omit it on the first host.
-#   TOKEN                Join token. To hide it from other users, pass "-" to read it from standard input, or
-#                        @FILE to read it from a file.
+#   TOKEN                Join token, which a secured cluster requires. To hide it from other users, pass "-" to read
+#                        it from standard input, or @FILE to read it from a file.
 #   USER@HOST            Another host to add or upgrade over SSH, also written ssh://[USER@]HOST[:PORT]. The host
 #                        needs only Docker with Compose. --secure, --insecure, --allow-from, --network, --no-network,
 #                        --projects and --docker-dns apply to all hosts. With --floating-ip or --entry-hook, the
@@ -19,11 +19,10 @@
 #                        to this host.
 #
 # Security (docs/guides/security.md):
-#   --secure             Secure the cluster: hosts need a join token, and requests need an ACL token. On the first
-#                        host, also print the join command for the next hosts. An existing unsecured cluster is
-#                        secured without downtime.
-#   --insecure           Create an unsecured cluster. If you pass neither option, the first host prompts you.
-#                        Without a terminal, it creates an unsecured cluster.
+#   --secure             Secure an existing cluster without downtime: hosts then need a join token, and requests
+#                        need an ACL token. A new cluster is secured without this option. Its first host prints the
+#                        management token once. Without a terminal, the host also keeps a copy until you delete it.
+#   --insecure           Create an unsecured cluster. On a public address, this requires --allow-from or USER@HOST.
 #   --allow-from CIDR[,CIDR...]
 #                        Let these public addresses or ranges use the API and the web UI, which otherwise serve only
 #                        private addresses and members. In an unsecured cluster, they can also join. Can be repeated.
@@ -74,7 +73,7 @@
 # Other options:
 #   --name NAME          Name of this host in the cluster (default: the hostname).
 #   --servers N          On the first host, the number of servers to wait for before the cluster starts (default: 1).
-#                        A cluster that is created with --secure always starts with one server.
+#                        A new secured cluster always starts with one server, so use this with --insecure.
 #   --with app|client    Also run the demo application or the demo client on this host. Can be repeated.
 #   --hand-out           Print a join command that adds or upgrades another host. That host needs only Docker with
 #                        Compose, because it downloads the files and images from this host. The command expires

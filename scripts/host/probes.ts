@@ -4,6 +4,7 @@ import { Resolver } from 'node:dns/promises'
 import { once } from 'node:events'
 import { connect, createServer, isIP } from 'node:net'
 import { setTimeout } from 'node:timers/promises'
+import { connect as connectTls } from 'node:tls'
 import type { Probe, ProbeAnswer, ProbeArguments } from '../installer/lib/probes.ts'
 
 const yes = 0
@@ -40,6 +41,17 @@ const bodyAt = (url: string): Promise<string> =>
     .then((response) => (response.ok ? response.text() : ''))
     .catch(() => '')
 
+/** A secured agent shows its certificate to every source, so that hosts can join. Nothing is sent on the connection. */
+async function hasClusterCertificate(host: string, port: number): Promise<boolean> {
+  const socket = connectTls({ host, port, rejectUnauthorized: false })
+  const isConnected = await once(socket, 'secureConnect', { signal: AbortSignal.timeout(3000) }).then(
+    () => true,
+    () => false,
+  )
+  socket.on('error', () => {})
+  return isConnected && `${socket.getPeerCertificate().issuer?.CN}`.startsWith('Rollcall CA')
+}
+
 const probes: { [P in Probe]: (args: ProbeArguments<P>) => Promise<ProbeAnswer<P>> } = {
   'dns-answers': ({ server, name, type, timeoutMs, tries }) =>
     query(server, name, type, timeoutMs, tries).then(
@@ -59,6 +71,16 @@ const probes: { [P in Probe]: (args: ProbeArguments<P>) => Promise<ProbeAnswer<P
       seen: isIP(seen.trim()) === 0 ? undefined : seen.trim().replace(/^::ffff:/, ''),
       leader: /^"\[?([\da-f.:]+)\]?:\d+"/.exec(leader)?.[1],
     }
+  },
+  async admission({ address, httpPort, httpsPort }) {
+    const url = `http://${isIP(address) === 6 ? `[${address}]` : address}:${httpPort}/v1/status/leader`
+    const [isSecured, response] = await Promise.all([
+      hasClusterCertificate(address, httpsPort),
+      fetch(url, { signal: AbortSignal.timeout(3000), redirect: 'error' }).catch(() => undefined),
+    ])
+    if (isSecured) return 'needs-token'
+    // This endpoint needs no token.
+    return response?.status === 403 ? 'refuses-source' : 'no-obstacle'
   },
   async 'seen-address'({ url }) {
     try {

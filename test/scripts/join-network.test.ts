@@ -23,14 +23,14 @@ describe('scripts/join.sh on a host of the private network', () => {
   }
 
   it('--no-network stops the container, and removes the network with the options of that container', () => {
-    const { code, output, calls, steps } = run('--no-network', running)
+    const { code, output, calls, steps } = run('--insecure --no-network', running)
     assert.equal(code, 0, output)
     assert.deepEqual(steps, ['stop', 'remove', 'up'])
     assert.match(calls, /-e NETWORK_PROJECTS=blog .*rollcall\/network remove -mtu=1400 consul:\/\/agent$/m)
   })
 
   it('--no-network removes the network without its container, and tells the agent once that runs', () => {
-    const { code, output, steps, values } = run('--no-network', '*" remove "*) [[ -e $0.started ]] ;;')
+    const { code, output, steps, values } = run('--insecure --no-network', '*" remove "*) [[ -e $0.started ]] ;;')
     assert.deepEqual([code, steps, values.COMPOSE_FILE], [0, ['remove', 'up', 'remove'], 'compose.yml'], output)
     assert.doesNotMatch(output, /could not/)
   })

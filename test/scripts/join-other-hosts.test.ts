@@ -36,6 +36,23 @@ describe('scripts/join.sh sets up another host', () => {
     assertMember()
   })
 
+  it('over ssh in a secured cluster, with the allowed sources of this host', () => {
+    const { code, output } = host.run({ words: '--allow-from 192.0.2.0/24 user@host2', answers })
+    assert.equal(code, 0, output)
+    assertMentions(readFileSync(join(folder(), 'compose/.env'), 'utf8'), 'secure.yml', 'ALLOW_FROM=192.0.2.0/24')
+  })
+
+  it('over ssh with --insecure on public addresses, which it allows on both hosts', () => {
+    for (const name of ['bin/ip', 'host2/ip'])
+      host.program(name, readFileSync(host.path(name), 'utf8').replaceAll('10.0.78.', '203.0.113.'))
+    const { code, output, values } = host.run({ words: '--insecure user@host2', answers })
+    assert.equal(code, 0, output)
+    assert.equal(values.ALLOW_FROM, '203.0.113.6')
+    const itsSettings = readFileSync(join(folder(), 'compose/.env'), 'utf8')
+    assertMentions(itsSettings, 'ALLOW_FROM=203.0.113.6', 'JOIN_IP=203.0.113.5')
+    assert.doesNotMatch(itsSettings, /secure\.yml/)
+  })
+
   it('over ssh, and waits once for the votes of all hosts', () => {
     const votes = `*await-votes*'["host1","host2"]'*) echo '{"ok":false,"obstacles":["REASON"]}' ;;`
     const { code, output } = host.run({ file: settings, words: 'user@host2', answers: votes + answers })

@@ -12,34 +12,6 @@ describe('scripts/join.sh on a terminal', () => {
   const withoutEcho = (output: string) =>
     output.replace(/(?<=^|\] )n\n/m, '').replace(/DOCKER_GID=\d+/, 'DOCKER_GID=GROUP')
 
-  const fresh = '"run "*"cd /data"*) echo new ;; *"--no-start"*) touch $0.started ;; "run "*/credentials*) cat ;;'
-  const table: [title: string, words: string, typed: string | undefined, asks: boolean, protects: boolean][] = [
-    ['a new cluster is protected by Enter', '', '\n', true, true],
-    ['no leaves it open, also at the second try', '', 'maybe\nNo\n', true, false],
-    ['--insecure says no beforehand', '--insecure', '\n', false, false],
-    ['a host that joins another is not asked', '10.0.78.9', '\n', false, false],
-    ['without one, a new cluster is open', '', undefined, false, false],
-  ]
-  for (const [title, words, typed, asks, protects] of table) {
-    it(title, () => {
-      const { code, output, values } = run(words, fresh, typed)
-      assert.equal(code, 0, output)
-      assert.equal(output.includes('Y/n'), asks, output)
-      assert.equal(values.COMPOSE_FILE, protects ? 'compose.yml:secure.yml' : undefined)
-    })
-  }
-
-  it('a new cluster is offered protection before anything is written', () => {
-    const { output } = run('', fresh, 'n\n')
-    matchSnapshot(/^.*?Y\/n\]/s.exec(withoutEcho(output))?.[0])
-  })
-
-  it('a host that has data is not asked', () => {
-    const { code, output } = run('', '"volume ls"*) echo compose ;;', '\n')
-    assert.equal(code, 0, output)
-    assert.doesNotMatch(output, /Y\/n/)
-  })
-
   it('--secure says what it will change in a cluster that runs, and no changes nothing', () => {
     const answers = '"run "*"cd /data"*) echo open ;; "ps -aq"*service=registry*) echo c1 ;;'
     const { code, output, file } = run('--secure', answers, 'n\n')

@@ -1,4 +1,4 @@
-/** What scripts/join.sh does on a host that the cluster cannot reach, on a host that the internet can reach, and on a VPN. */
+/** What scripts/join.sh does on a host that the cluster cannot reach, and on a VPN. */
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { isPublicAddress } from '../../registry/src/lib/ip.ts'
@@ -51,6 +51,12 @@ describe('scripts/join.sh and the addresses of the host', () => {
       assert.equal(code, 0, output)
     })
 
+  it('names NAT as the cause if an unsecured member refuses the source', () => {
+    const { code, errors, file } = host.run({ words: member, answers: probeFinds('admission', 'refuses-source') })
+    assert.deepEqual([code, file], [1, undefined], errors)
+    assertMentions(errors, 'NAT', '10.0.78.5', '--tunnel', '--allow-from')
+  })
+
   it('undoes a new installation that the cluster does not reach through NAT, and keeps the former settings', () => {
     const former = '# mine\nRECURSOR=10.0.78.1\n\n'
     const { code, errors, file } = host.run({ file: former, words: member, answers: unreached })
@@ -81,30 +87,6 @@ describe('scripts/join.sh and the addresses of the host', () => {
     assert.equal(code, 0, output)
     assertMentions(linesWith(output, 'SERVERS'), 3)
     assertMentions(linesWith(output, 'behind NAT'), 'warning', '10.0.78.5', '--tunnel')
-  })
-
-  describe('with a second, public address', () => {
-    beforeEach(() => changeIp('10.0.77.22', '203.0.113.77'))
-    const warnings = (words: string, file = '') =>
-      linesWith(host.run({ words, file }).output, '203.0.113.77')
-        .slice(1)
-        .filter((line) => /warning|HTTP_BIND/.test(line))
-
-    it('warns that an unsecured cluster listens there, whatever HTTP_BIND is', () => {
-      matchSnapshot(warnings('--public-ip 203.0.113.77'))
-      assertMentions(warnings('--public-ip 203.0.113.77', 'HTTP_BIND=127.0.0.1\n'), 'ufw', 8300)
-    })
-
-    it('warns about the HTTP API of a cluster in a private network, until HTTP_BIND is set', () => {
-      matchSnapshot(warnings(''))
-      assert.deepEqual(warnings('', 'HTTP_BIND=10.0.78.5\n'), [])
-    })
-
-    it("does not claim that an agent in the host's network bypasses ufw", () => {
-      const lines = warnings('', 'COMPOSE_FILE=host-network.yml\n')
-      assertMentions(lines, 'ufw')
-      assert.doesNotMatch(lines.join(), /bypass/)
-    })
   })
 
   it("fits the MTU to a provider's private network", () => {

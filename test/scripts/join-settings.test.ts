@@ -89,7 +89,7 @@ describe('scripts/join.sh reads compose/.env as Compose does', () => {
   })
 
   it('a new host is the project "rollcall"; one that has data keeps the name it is under', () => {
-    const fresh = host.run({ words: '--name host1' }).values
+    const fresh = host.run({ words: '--name host1 --insecure' }).values
     assert.equal(fresh.COMPOSE_PROJECT_NAME, 'rollcall')
     assert.equal(fresh.COMPOSE_FILE, undefined)
     const answers = '"volume ls"*) echo compose ;;'

@@ -30,7 +30,11 @@ const docker = (answers: string) => `#!/bin/bash
 case "$*" in
   ${answers}
   *Server.Version*) echo 29.0.0 ;;
-  *" up -d") touch "$0.started" ;;
+  *" up -d" | *" up --no-start registry") touch "$0.started" ;;
+  "run "*"secure init"*) touch "$0.secured"; echo 'Management token: SECRET' ;;
+  "run "*"cd /data"*) [[ -e $0.secured ]] && echo protected || echo new ;;
+  "run "*/credentials*) cat ;;
+  *"secure join-token"*) echo TOKEN ;;
   "ps -aq"*service=registry*) [[ ! -e $0.started ]] || echo c1 ;;
   *RestartCount*) echo 0 ;;
   *"inspect --format"*) echo /rollcall-registry-1 ;;

@@ -74,7 +74,7 @@ describe('scripts/join.sh starts the containers', () => {
   })
 
   it('names a command that fails where nobody thought of it', () => {
-    const { code, errors } = run('*"inspect --format"*) exit 7 ;;')
+    const { code, errors } = run('*"inspect --format"*) exit 7 ;;', '--insecure')
     assert.equal(code, 7, errors)
     assertMentions(errors, 7)
     matchSnapshot(errors)
@@ -83,7 +83,7 @@ describe('scripts/join.sh starts the containers', () => {
   it('names the resolver that has port 53, and how to have it leave', () => {
     host.program('bin/ss', `#!/bin/sh\necho 'udp UNCONN 0 0 0.0.0.0:53 0.0.0.0:* users:(("dnsmasq",pid=12,fd=4))'\n`)
     const refused = 'Error starting userland proxy: listen tcp4 172.17.0.1:53: bind: address already in use'
-    const { code, errors } = run(`*" up "*) echo '${refused}'; exit 1 ;;`)
+    const { code, errors } = run(`*" up -d"*) echo '${refused}'; exit 1 ;;`)
     assert.equal(code, 1, errors)
     const advice = linesWith(errors, 'host-dns.sh dnsmasq --apply')
     assertMentions(advice, 12, '172.17.0.1:53')
@@ -91,7 +91,7 @@ describe('scripts/join.sh starts the containers', () => {
   })
 
   it('shows the end of what Compose said when it fails, and names the file with all', () => {
-    const { code, errors } = run(`*" up "*) seq 50; echo ' Container rollcall-registry-1  Creating'; exit 1 ;;`)
+    const { code, errors } = run(`*" up -d"*) seq 50; echo ' Container rollcall-registry-1  Creating'; exit 1 ;;`)
     assert.equal(code, 1, errors)
     const [, rest = ''] = /^31\n(?:\d+\n){18}50\n(.*)/s.exec(errors) ?? assert.fail(errors)
     const [log] = /rollcall-log\.\w+/.exec(rest) ?? assert.fail(errors)
@@ -123,7 +123,7 @@ describe('scripts/join.sh starts the containers', () => {
       'scripts/images.sh',
       `#!/bin/sh\ncase $1 in --older) echo registry; echo registrator ;; *) echo "build $*" >>${calls} ;; esac\n`,
     )
-    const { code, output } = run(`*" up "*) touch $0.started; echo up >>${calls} ;;`)
+    const { code, output } = run(`*" up "*) touch $0.started; echo up >>${calls} ;;`, '--insecure')
     assert.equal(code, 0, output)
     assert.equal(readFileSync(calls, 'utf8'), 'build registry registrator\nup\n')
     matchSnapshot(linesWith(output, /registry,? (and )?registrator/))

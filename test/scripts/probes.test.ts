@@ -9,6 +9,8 @@ import { createServer as createHttpServer } from 'node:http'
 import { createServer } from 'node:net'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
+import { createServer as createTlsServer } from 'node:tls'
+import { certificateMaker } from '../../registry/src/daemon/certificate-maker.ts'
 import { withoutRegistry, withRegistry } from '../../scripts/installer/host/daemon-json.ts'
 import type { Probe, ProbeAnswer, ProbeArguments } from '../../scripts/installer/lib/probes.ts'
 import { root } from '../architecture/source.ts'
@@ -70,6 +72,34 @@ describe('scripts/host/probes.ts', () => {
     assert.deepEqual(await answerTo('seen-address', { url: `${url}/address` }), { ok: true, address: '203.0.113.21' })
     assert.equal((await answerTo('seen-address', { url })).ok, false)
     member.close()
+  })
+
+  it("tells a secured member by its certificate, and a member that refuses this host's address", async () => {
+    const authority = await certificateMaker.newAuthority()
+    const key = certificateMaker.newKey()
+    const cert = await certificateMaker.issue(authority, {
+      key,
+      commonName: 'server.dc1.consul',
+      dnsNames: [],
+      addresses: ['127.0.0.1'],
+      usages: ['server'],
+      days: 1,
+      now: Date.now(),
+    })
+    let status = 200
+    const plain = createHttpServer((_, response) => response.writeHead(status).end()).unref()
+    const secured = createTlsServer({ key, cert }).unref()
+    const httpPort = await freePort()
+    await once(plain.listen(httpPort, '127.0.0.1'), 'listening')
+    const httpsPort = await freePort()
+    const admission = () => answerTo('admission', { address: '127.0.0.1', httpPort, httpsPort })
+    assert.equal(await admission(), 'no-obstacle')
+    status = 403
+    assert.equal(await admission(), 'refuses-source')
+    await once(secured.listen(httpsPort, '127.0.0.1'), 'listening')
+    assert.equal(await admission(), 'needs-token')
+    plain.close()
+    secured.close()
   })
 
   it('reaches the ports of its own listener, and names a port that does not answer', async () => {

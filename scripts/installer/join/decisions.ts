@@ -3,13 +3,13 @@ import { readFileSync } from 'node:fs'
 import { checkReleases } from '../host/cluster-releases.ts'
 import { checkRequirements } from '../host/engine.ts'
 import { fail } from '../lib/errors.ts'
+import { chooseAllowFrom } from './allowed-sources.ts'
 import { type EntryPlan, planEntry } from './entry-settings.ts'
 import type { ManagementToken } from './management-token.ts'
 import { chooseNetwork, chooseProjects } from './network-settings.ts'
 import { withTunnel } from './options.ts'
 import { examineOtherHosts } from './other-hosts.ts'
 import { type HostDescription, isSecured, type JoinPlan, type JoinRequest } from './plan.ts'
-import { offerSecurity } from './security.ts'
 import { describeHost } from './settings.ts'
 import { checkTunnel, confirmMove, offerTunnel } from './tunnel-settings.ts'
 import { chooseVote } from './votes.ts'
@@ -36,28 +36,28 @@ export async function decide(typed: JoinRequest): Promise<Decisions> {
   chooseNetwork(request, description)
   const projects = chooseProjects(request)
   const readReplica = await chooseVote(request, description)
-  const allowFrom = options.allowFrom ?? host.setting('ALLOW_FROM')
+  const allowFrom = chooseAllowFrom(request, description, others)
   const plan = { ...request, ...description, formerSettings, others, projects, readReplica, allowFrom }
   return { plan, entry, token }
 }
 
-/** Asks about the tunnel and about security. @returns both arguments, with the effects of the answers */
+/** Asks about the tunnel, and secures a new cluster. @returns both arguments, with the effects of these choices */
 async function askUser(
   request: JoinRequest,
   description: HostDescription,
 ): Promise<{ request: JoinRequest; description: HostDescription }> {
   const { host, options } = request
-  const { tunnel, joinIp, hasData } = description
+  const { tunnel, joinIp, isAgentNew } = description
   if (tunnel) {
     checkTunnel(request, tunnel)
     if (tunnel.role !== 'moves') return { request, description }
     await confirmMove(request)
     return { request: { host, options: { ...options, isConfirmed: true } }, description }
   }
-  const createsCluster = !joinIp && !hasData
+  const createsCluster = !joinIp && isAgentNew
   if (!createsCluster || isSecured(request) || options.insecure) return { request, description }
   if (!offerTunnel(request, description))
-    return { request: { host, options: { ...options, secure: offerSecurity() } }, description }
+    return { request: { host, options: { ...options, secure: true } }, description }
   checkRequirements(true)
   return askUser(
     { host, options: withTunnel(options) },

@@ -5,13 +5,14 @@ import { holderOf, inspect, removeContainer } from '../host/engine.ts'
 import { textOf } from '../host/files.ts'
 import type { Installation } from '../host/installation.ts'
 import { isForPlugin, print, printError, say } from '../host/terminal.ts'
-import { isPort, urlHost } from '../lib/addresses.ts'
+import { isInternetAddress, isPort, urlHost } from '../lib/addresses.ts'
 import { command, docker, pipeFrom, showErrors, when } from '../lib/command.ts'
 import { fail } from '../lib/errors.ts'
 import { linesOf, sha256, shellQuoted } from '../lib/text.ts'
 import { imageKeys, packFiles, packImages } from '../remote/delivery.ts'
 import { Machine } from '../remote/machine.ts'
 import { createJoinToken, type ManagementToken } from './management-token.ts'
+import { listed } from './options.ts'
 
 export const filesContainer = 'rollcall-join-files'
 const here = new Machine('')
@@ -140,6 +141,10 @@ export async function sayNextHost(
       ? [host.publicIp, 'add --with app or --with client to run the demo there']
       : [`--secure ${memberAddress(host)} ${token}`, tokenNote]
   print(`  scripts/join.sh ${words}${network}            (${note})`)
+  if (!host.isSecure && isInternetAddress(host.publicIp))
+    say(
+      `this host admits only allowed addresses. Unless the list has the new host's address, first run this here: scripts/join.sh --allow-from ${[...listed(host.setting('ALLOW_FROM')), 'ADDRESS']}`,
+    )
   if (host.isInTunnel)
     say(
       `new hosts need TCP port ${filesPort(host)} of this host while they join. The port closes after an hour; to close it earlier, run: docker rm -fv ${filesContainer}`,

@@ -1,7 +1,8 @@
 /**
  * Makes sure that the user gets the management token. `registry secure` prints the token once, and continues in its container if the
  * installer is killed. The token therefore also goes to a file in the agent's volume, which has the secrets of all tokens anyway. The
- * file is deleted as soon as the token has been shown, unless nobody has answered the prompt.
+ * file is deleted as soon as the token has been shown, unless nobody has answered the prompt, or a new cluster was created without a
+ * terminal.
  */
 import { isatty } from 'node:tty'
 import { askCluster } from '../host/agent.ts'
@@ -59,7 +60,7 @@ export async function secureRunningCluster(
 function saySavedToken(host: Installation, write: (text: string) => void): boolean {
   if (!savedToken(host)) return false
   write(
-    'join: warning: this host has a copy of the management token, because the run that secured the cluster was unattended or did not finish. Print the token, save it, and then delete the copy:',
+    'join: warning: this host has a copy of the management token, because the run that secured the cluster had no terminal, was unattended or did not finish. Print the token, save it, and then delete the copy:',
   )
   for (const program of ['cat', 'rm'])
     write(`  docker exec -u 10001 ${host.containerName('registry')} ${program} ${savedTokenFile}`)

@@ -8,6 +8,7 @@ import { upgradeObstacle } from '../lib/upgrade-check.ts'
 import { pause, stopwatch } from '../lib/waiting.ts'
 import type { JoinPlan } from './plan.ts'
 import { failUnreached, seemsBehindNat, undoInstallation } from './reachability.ts'
+import { failWithoutJoinToken } from './security.ts'
 
 /** In seconds: for the whole join, for a refusal to be final, for a leader despite too few servers, and for contact through NAT. */
 const timeouts = { member: 90, refusal: 15, leader: 5, nat: 20 }
@@ -86,15 +87,12 @@ const lastRefusal = (agent: string): string =>
     -1,
   )?.[1] ?? ''
 
-function isRefused({ joinIp }: JoinPlan, reason: string, isFinal: boolean): boolean {
+function isRefused({ members }: JoinPlan, reason: string, isFinal: boolean): boolean {
   const isNameTaken = reason.includes('[name-taken ')
   const isSecured = reason.includes('encryption is not configured')
   if (isFinal && isNameTaken)
     fail(`the cluster rejected this host: ${reason}. Choose another name with scripts/join.sh --name NAME`)
-  if (isFinal && isSecured)
-    fail(
-      `the cluster at ${joinIp} is secured and requires a join token. Create a token on that host with "registry secure join-token -token-only", then run scripts/join.sh --secure ${joinIp} TOKEN here`,
-    )
+  if (isFinal && isSecured) failWithoutJoinToken(members[0] ?? '')
   return isNameTaken || isSecured
 }
 

@@ -89,6 +89,8 @@ export function parseJoinOptions(args: readonly string[]): JoinOptions {
   options.targets = parseTargets(operands.filter(isSshTarget))
   if (options.tunnel) Object.assign(options, withTunnel(options))
   const words = operands.filter((word) => !isSshTarget(word))
+  if (isJoinToken(words[1] ?? '')) options.secure = true
+  if (options.secure && options.insecure) fail('--insecure cannot be combined with --secure or with a join token')
   if (options.secure && words.length > 2)
     fail(`expected an address and a join token, received ${words.length} arguments`)
   if (!options.secure && words.length > 1)
@@ -105,6 +107,8 @@ export function parseJoinOptions(args: readonly string[]): JoinOptions {
     votes: joinIp || options.targets.length === 0 ? options.othersVote : undefined,
   }
 }
+
+const isJoinToken = (word: string): boolean => /^(-$|@|(server|client)\.)/.test(word)
 
 function readOptions(args: readonly string[]): { options: JoinOptions; operands: string[] } {
   const { values, positionals } = parseArguments('join', args, optionTable, missingValueHints)

@@ -162,7 +162,7 @@ export async function setUpOtherHost(
   const shared = entry && (await sendEntrySettings(other, entry))
   const script = command`env JOIN_OVER_SSH=yes ${shared?.variables ?? []} bash ${other.folder}/scripts/join.sh ${when(isSecure, '--secure')}
     ${when(!other.cluster, host.publicIp, when(isSecure, '-'))} ${when(getsNetwork(plan, other), '--network', when(!isSecure, '--insecure'))}
-    ${when(options.network === false, '--no-network')} ${shared?.options ?? []} ${when(options.dockerDns, '--docker-dns')} ${when(options.insecure, '--insecure')}
+    ${when(options.network === false, '--no-network')} ${shared?.options ?? []} ${when(options.dockerDns, '--docker-dns')} ${when(options.insecure && !isSecure, '--insecure')}
     ${when(options.othersVote !== undefined, options.othersVote ? '--vote' : '--no-vote')} ${when(options.projects !== undefined, '--projects', plan.projects)}
     ${when(options.allowFrom !== undefined || (!other.cluster && plan.allowFrom !== ''), '--allow-from', plan.allowFrom || 'none')}`
   const onLine = (line: string): void => {

@@ -23,7 +23,7 @@ import { type ManagementToken, saveDeployToken } from './management-token.ts'
 import { awaitMembership, type ClusterView, leaveOutdatedCluster } from './membership.ts'
 import { setUpOtherHost, testPortsOfAllHosts } from './other-hosts.ts'
 import { isSecured, type JoinPlan } from './plan.ts'
-import { fitMtu, refuseBehindNat, sayClosedMemberPorts } from './reachability.ts'
+import { fitMtu, refuseBehindNat, refuseWithoutAdmission, sayClosedMemberPorts } from './reachability.ts'
 import type { JoinResult } from './report.ts'
 import { confirmSecurity, type SecurityConsent, startSecuredAgent } from './security.ts'
 import { describeSettings, writeSettings } from './settings.ts'
@@ -79,9 +79,12 @@ async function prepare({ plan, entry }: Decisions, phase: RunPhase): Promise<voi
   await phase('Build or load the images that are missing or outdated', () => provideNeededImages(plan, needsEntryImage))
   if (plan.others.length > 0)
     await phase('Copy the images to new hosts, and test the ports between the hosts', () => testPortsOfAllHosts(plan))
-  if (plan.joinIp !== '' && !plan.tunnel && !isForPlugin)
+  if (plan.joinIp !== '' && !plan.tunnel)
     await phase('Test the connection to the cluster', async () => {
+      // The plugin has tested the ports and the releases.
+      if (isForPlugin) return refuseWithoutAdmission(plan)
       await refuseBehindNat(plan)
+      await refuseWithoutAdmission(plan)
       if (!plan.host.agent) await checkReleases(plan.host, [plan.host.name], plan.members)
       await sayClosedMemberPorts(plan)
     })

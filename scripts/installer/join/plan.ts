@@ -29,6 +29,8 @@ export interface HostDescription extends Addresses {
   readonly tunnel: Tunnel | undefined
   /** The agent had a volume before this run. */
   readonly hasData: boolean
+  /** No agent has run with this host's data. An interrupted run may have created the volume. */
+  readonly isAgentNew: boolean
   /** The path of Docker's socket. */
   readonly socket: string
   readonly profiles: readonly string[]

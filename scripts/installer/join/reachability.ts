@@ -1,4 +1,4 @@
-/** Finds out that the cluster cannot reach this host, or that the internet can. */
+/** Finds out that the cluster cannot reach this host, or will not admit this host. */
 import { rmSync, writeFileSync } from 'node:fs'
 import { askCluster, closedTcpPorts, probe } from '../host/agent.ts'
 import { removePlugin } from '../host/docker-plugin.ts'
@@ -6,11 +6,12 @@ import { removeCommands } from '../host/host-commands.ts'
 import { hasDockerNetwork } from '../host/network-container.ts'
 import { endNetwork } from '../host/network-removal.ts'
 import { say } from '../host/terminal.ts'
-import { isInternetAddress, urlHost, withoutBrackets } from '../lib/addresses.ts'
+import { isInternetAddress, urlHost } from '../lib/addresses.ts'
 import { command, docker, showErrors } from '../lib/command.ts'
 import { fail } from '../lib/errors.ts'
 import { filesPort } from './hand-out.ts'
 import { isSecured, type JoinPlan } from './plan.ts'
+import { failWithoutJoinToken } from './security.ts'
 
 export const natRemedies =
   'To connect hosts through NAT, run scripts/join.sh --tunnel on the members, then add --tunnel to the join command on this host (docs/guides/nat.md). Alternatively, run the cluster over a VPN such as Tailscale (docs/guides/vpn.md)'
@@ -39,11 +40,34 @@ export async function refuseBehindNat(plan: JoinPlan): Promise<void> {
     )
 }
 
+/** A member with one unusual port has others, too. */
+const hasUnusualPort = ({ joinIp }: JoinPlan): boolean => /(\]|\.\d+):/.test(joinIp)
+
+/** For a new host without a join token. A silent member is no failure, because hosts may start in any order. */
+export async function refuseWithoutAdmission(plan: JoinPlan): Promise<void> {
+  const {
+    host: { publicIp },
+    members: [member = ''],
+  } = plan
+  if (isSecured(plan) || !plan.isAgentNew || hasUnusualPort(plan)) return
+  const target = { address: member, httpPort: 8500, httpsPort: 8501 }
+  const admission = await probe({ image: 'registry', network: 'host' }, 'admission', target)
+  if (admission === 'needs-token') failWithoutJoinToken(member)
+  if (admission !== 'refuses-source') return
+  if (seemsBehindNat(plan))
+    fail(
+      `${member} refuses the public address from which this host connects. This host has the private address ${publicIp}, so it is behind NAT. Nothing was started. ${natRemedies}. If the members do have a route to ${publicIp}, allow the router's public address with scripts/join.sh --allow-from on ${member}`,
+    )
+  fail(`${member} does not allow requests from ${publicIp}. Nothing was started.
+  - If the cluster is unsecured, run this on ${member}, and append the addresses that ALLOW_FROM in its compose/.env already has: scripts/join.sh --allow-from ${publicIp}
+    Then run this script again.
+  - If the cluster is secured, allow this host to reach port 8501 of ${member}, and pass a join token: scripts/join.sh ${member} TOKEN`)
+}
+
 /** A closed port is no failure, because hosts may start in any order. */
 export async function sayClosedMemberPorts(plan: JoinPlan): Promise<void> {
-  const { host, joinIp, members } = plan
-  // A member with one unusual port has others, too.
-  if (host.agent || /(\]|\.\d+):/.test(joinIp)) return
+  const { host, members } = plan
+  if (host.agent || hasUnusualPort(plan)) return
   const ports = [8300, 8301, ...(isSecured(plan) ? [8501] : [])]
   const closed = await closedTcpPorts(members.flatMap((address) => ports.map((port) => ({ address, port }))))
   if (closed.length === 0) return
@@ -105,10 +129,6 @@ function linkOf({ host, candidates }: JoinPlan): string {
   return device ? command`ip -o link show dev ${device}`.text() : ''
 }
 
-/** WireGuard, Tailscale and OpenVPN have a point-to-point interface with a private address. */
-const isInVpn = (plan: JoinPlan): boolean =>
-  !isInternetAddress(plan.host.publicIp) && linkOf(plan).includes('POINTOPOINT')
-
 /** A host that is in the private network keeps its MTU, because a change would affect its running containers. */
 export function fitMtu(plan: JoinPlan): void {
   const { host } = plan
@@ -120,36 +140,4 @@ export function fitMtu(plan: JoinPlan): void {
   say(
     `wrote compose/.env: NETWORK_MTU=${mtu - wireGuardOverhead}, because ${host.publicIp} is on an interface with an MTU of ${mtu}`,
   )
-}
-
-/** @param state `open` is secured, but allows requests without a token */
-export function warnAboutExposure(plan: JoinPlan, state: 'unsecured' | 'open' | 'secured'): void {
-  const {
-    host,
-    host: { publicIp },
-  } = plan
-  const bind = withoutBrackets(host.setting('HTTP_BIND'))
-  const http = (
-    ['', '0.0.0.0', '::'].includes(bind) ? [publicIp, ...plan.candidates.map(({ address }) => address)] : [bind]
-  ).find(isInternetAddress)
-  const [address, ports] =
-    state === 'unsecured' && isInternetAddress(publicIp)
-      ? [publicIp, `ports 8300 to 8302${http === publicIp ? ' and 8500' : ''}`]
-      : [http, 'port 8500']
-  if (plan.tunnel || !address || (state === 'secured' && !isInVpn(plan))) return
-  const firewall = host.usesHostNetwork
-    ? "The agent uses the host's network, so a firewall on this host, such as ufw, can block its ports"
-    : "Docker's published ports bypass ufw, so only your provider's firewall or the DOCKER-USER chain can block them"
-  if (state === 'secured')
-    say(
-      `warning: the cluster runs over a VPN, but the HTTP API also listens on the public address ${address} (ports 8500 and 8501). ${firewall}`,
-    )
-  else
-    say(
-      `warning: the agent listens on the public address ${address} (${ports}), so anyone on the internet can read and change the cluster's data. ${firewall}`,
-    )
-  if (!isInternetAddress(publicIp))
-    say(
-      `to keep the HTTP API off ${address}, set HTTP_BIND=${urlHost(publicIp)} in compose/.env, then run this script again`,
-    )
 }

@@ -2,14 +2,14 @@
 import { probe, registryCommand } from '../host/agent.ts'
 import { commandFor } from '../host/host-commands.ts'
 import { isForPlugin, print, printError, say } from '../host/terminal.ts'
-import { familyOf, urlHost } from '../lib/addresses.ts'
+import { familyOf, isInternetAddress, urlHost } from '../lib/addresses.ts'
 import { linesOf, wordsOf } from '../lib/text.ts'
 import { sayFirewallRules } from './firewall-advice.ts'
 import { handOut, handsOutUnasked, isHandingOut, sayNextHost } from './hand-out.ts'
 import { type ManagementToken, sayTokenUse } from './management-token.ts'
 import type { ClusterView } from './membership.ts'
 import type { JoinPlan } from './plan.ts'
-import { natRemedies, seemsBehindNat, warnAboutExposure } from './reachability.ts'
+import { natRemedies, seemsBehindNat } from './reachability.ts'
 import { awaitVotes, sayVotes, withAgentToken } from './votes.ts'
 
 /** What the phases have found out. */
@@ -87,7 +87,9 @@ function sayCommands({ host, profiles }: JoinPlan, { hasLeader }: ClusterView): 
   say(`commands to try on this host${hasLeader ? '' : ', after the cluster has started'}:`)
   print(`  dig @${host.dnsBind} consul.service.consul`)
   print(`  ${withAgentToken(host, 'members')}`)
-  if (!host.isSecure) print(`  http://${page}:8500/ui/            (web UI: services, problems and recent events)`)
+  const pageNote = isInternetAddress(host.publicIp) ? ', for the addresses of --allow-from' : ''
+  if (!host.isSecure)
+    print(`  http://${page}:8500/ui/            (web UI: services, problems and recent events${pageNote})`)
   print(
     `  ${commandFor(host, 'registrator')} explain ${host.containerName('registry')}            (shows why a container is or is not registered)`,
   )
@@ -115,16 +117,16 @@ async function testDns({ plan, cluster, isFirewalled }: JoinResult): Promise<voi
     )
 }
 
-function saySecurity(plan: JoinPlan): void {
-  if (!plan.host.isSecure) {
+function saySecurity({ host, allowFrom }: JoinPlan): void {
+  const visitors = `any machine that reaches this host from a private address${allowFrom && ` or from ${allowFrom}`}`
+  if (!host.isSecure) {
     say(
-      `warning: this cluster is unsecured, so anyone who can reach ${plan.host.publicIp} can read and change all of its data. Run scripts/join.sh --secure to secure it without downtime`,
+      `warning: this cluster is unsecured, so ${visitors} can read and change all of its data. Run scripts/join.sh --secure to secure it without downtime`,
     )
-    warnAboutExposure(plan, 'unsecured')
-  } else if (registryCommand(plan.host.agent, 'status', '-format=json').text().includes('"still-open"')) {
+    if (isInternetAddress(host.publicIp))
+      say(`warning: ${host.publicIp} is a public address, so the cluster's traffic crosses the internet unencrypted`)
+  } else if (registryCommand(host.agent, 'status', '-format=json').text().includes('"still-open"'))
     say(
       'warning: requests without an ACL token are still allowed. To reject them, run "registry secure -require-tokens" with the management token',
     )
-    warnAboutExposure(plan, 'open')
-  } else warnAboutExposure(plan, 'secured')
 }

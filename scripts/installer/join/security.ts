@@ -9,9 +9,10 @@ import { isatty } from 'node:tty'
 import { closedTcpPorts } from '../host/agent.ts'
 import { hostNetworkOptions, inspect, showLog } from '../host/engine.ts'
 import type { Installation } from '../host/installation.ts'
-import { ask, canAsk, isForPlugin, print, printError, say, sayDetail } from '../host/terminal.ts'
+import { canAsk, isForPlugin, print, printError, say, sayDetail } from '../host/terminal.ts'
 import { type Command, command, docker, showErrors, when } from '../lib/command.ts'
 import { fail } from '../lib/errors.ts'
+import { savedTokenFile } from '../lib/programs.ts'
 import { readLine, readSecretFile } from '../lib/prompt.ts'
 import { wordsOf } from '../lib/text.ts'
 import { inParallel, within } from '../lib/waiting.ts'
@@ -33,18 +34,6 @@ export const dataState = (host: Installation): string =>
     host,
     command`sh -c 'cd /data; if [ -e security/identity.json ]; then echo protected; elif grep -qs "$0" node.json; then echo open; else echo new; fi' '"cluster": "[^"]'`,
   ).run(showErrors).text
-
-/** Also asks with --yes, which must not result in an unsecured cluster. @returns whether the user wants a secured cluster */
-export function offerSecurity(): boolean {
-  if (!canAsk()) return false
-  say(
-    'this host will create a new cluster. If the cluster is unsecured, anyone who can reach a host can read and change all of its data.',
-  )
-  say(
-    'If it is secured, new hosts and API requests need tokens, but DNS queries do not. To skip this prompt, pass --secure or --insecure',
-  )
-  return ask('secure the cluster?') === 'yes'
-}
 
 /** `unattended`: nobody has answered the prompt in time. */
 export type SecurityConsent = 'not-needed' | 'yes' | 'unattended'
@@ -82,7 +71,7 @@ export async function startSecuredAgent(
   if (state === 'new') {
     if (!options.secure && !plan.joinIp)
       fail(
-        `according to compose/.env this host belongs to a secured cluster, but its data is missing. To rejoin, create a token on a member with "registry secure join-token", then run scripts/join.sh --secure ADDRESS TOKEN with that member's address. To create a new cluster instead, run scripts/join.sh --secure`,
+        `according to compose/.env this host belongs to a secured cluster, but its data is missing. To rejoin, create a token on a member with "registry secure join-token", then run scripts/join.sh ADDRESS TOKEN with that member's address. To create a new cluster instead, run scripts/join.sh --secure`,
       )
     // The agent may be waiting for a cluster that does not accept it.
     docker`stop ${host.agent}`.must()
@@ -109,10 +98,12 @@ export async function startSecuredAgent(
 async function createCluster(host: Installation): Promise<ManagementToken> {
   const { ok, text, all } = await inData(
     host,
-    command`${when(isForPlugin, savingToken)} registry secure init -data-dir=/data -node=${host.name}`,
+    command`${savingToken} registry secure init -data-dir=/data -node=${host.name}`,
   ).start()
   if (!ok) fail(all)
   if (!isForPlugin) print(`\n${all}\n`)
+  // Without a terminal, the output may be discarded.
+  if (!isForPlugin && canAsk() && isatty(1)) inData(host, command`rm -f ${savedTokenFile}`).run(showErrors)
   return { secret: wordsOf(text).at(-1) ?? '', isNew: true }
 }
 
@@ -121,10 +112,7 @@ async function presentJoinToken(plan: JoinPlan): Promise<void> {
     host,
     members: [member = ''],
   } = plan
-  if (!plan.options.joinToken)
-    fail(
-      `joining a secured cluster requires a join token; to create a token, run "registry secure join-token" on ${member} with the management token`,
-    )
+  if (!plan.options.joinToken) failWithoutJoinToken(member)
   const { ok, all } = await inData(
     host,
     command`registry secure join -data-dir=/data -node=${host.name} ${member} -`,
@@ -133,6 +121,12 @@ async function presentJoinToken(plan: JoinPlan): Promise<void> {
   if (ok) return sayDetail(`${member} accepted the join token for ${host.name}`)
   const closed = await closedTcpPorts([{ address: member, port: 8501 }])
   fail(all + (closed.length > 0 ? '\nIf that cluster runs in the tunnel, add --tunnel to this command' : ''))
+}
+
+export function failWithoutJoinToken(member: string): never {
+  fail(`the cluster at ${member} is secured, so this host needs a join token.
+  1. On ${member}, with the management token in CONSUL_HTTP_TOKEN, run: registry secure join-token -token-only
+  2. On this host, run the following with the token that it prints, and with your other options: scripts/join.sh ${member} TOKEN`)
 }
 
 export function readJoinToken({ host, options: { joinToken } }: JoinPlan): string {

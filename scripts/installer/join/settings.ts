@@ -1,7 +1,7 @@
 /** Derives this host's settings from the options, compose/.env and the host, and writes the settings. */
 import { readdirSync, statSync } from 'node:fs'
 import { daemonFile } from '../host/daemon-file.ts'
-import { remapsUsers } from '../host/engine.ts'
+import { hasImage, remapsUsers } from '../host/engine.ts'
 import { textOf } from '../host/files.ts'
 import type { Installation } from '../host/installation.ts'
 import { isForPlugin, say, sayDetail } from '../host/terminal.ts'
@@ -31,8 +31,15 @@ export async function describeHost(request: JoinRequest): Promise<HostDescriptio
   const projectsWithData = host.projectsWithData()
   chooseProject(host, projectsWithData)
   chooseAgentNetwork(host, profiles)
-  return { ...addresses, socket, profiles, servers, hasData: projectsWithData.length > 0 }
+  const hasData = projectsWithData.length > 0
+  return { ...addresses, socket, profiles, servers, hasData, isAgentNew: !hasData || isVolumeUnused(host) }
 }
+
+/** An agent writes node.json at its first start. A volume that cannot be read counts as used. */
+const isVolumeUnused = ({ project }: Installation): boolean =>
+  hasImage('rollcall/registry') &&
+  docker`run --rm --network none -v ${project}_registry-data:/data:ro --entrypoint sh rollcall/registry
+    -c 'cd /data && [ ! -e node.json ] && [ ! -e raft ] && echo unused'`.text() === 'unused'
 
 async function chooseAllAddresses(request: JoinRequest): Promise<Pick<HostDescription, keyof Addresses | 'tunnel'>> {
   const { host, options } = request

@@ -10,12 +10,15 @@ export function parseAllowFrom(values: readonly string[]): string {
   const sources = [...new Set(values.flatMap((value) => value.match(/[^\s,]+/g) ?? ['']))]
   if (sources.join() === 'none') return ''
   if (sources.includes('none')) fail('--allow-from: "none" clears the list, and cannot be combined with addresses')
-  const invalid = sources.find((source) => !isSource(source))
+  return parseSources(sources, '--allow-from').join()
+}
+
+/** Fails unless each word is an address or a range. @param origin names the option or the setting */
+export function parseSources(words: string[], origin: string): string[] {
+  const invalid = words.find((word) => !isSource(word))
   if (invalid !== undefined)
-    fail(
-      `--allow-from: expected an IP address, a range such as 203.0.113.0/24, or "none" to clear the list, received "${invalid}"`,
-    )
-  return sources.join()
+    fail(`${origin}: expected an IP address or a range such as 203.0.113.0/24, received "${invalid}"`)
+  return words
 }
 
 function isSource(text: string): boolean {

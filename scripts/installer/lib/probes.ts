@@ -9,6 +9,12 @@ export interface Probes {
     seen?: string | undefined
     leader?: string | undefined
   }
+  /** What keeps a member from admitting this host without a join token. `no-obstacle` also stands for a silent member. */
+  admission(args: {
+    address: string
+    httpPort: number
+    httpsPort: number
+  }): 'needs-token' | 'refuses-source' | 'no-obstacle'
   /** The address at which the server of the join command sees this host. */
   'seen-address'(args: { url: string }): { ok: true; address: string } | { ok: false; error: string }
 }

@@ -1,10 +1,3 @@
-scripts/join.sh on a terminal a new cluster is offered protection before anything is written:
-  - |-
-    join: using the public address 10.0.78.5 (set in compose/.env). This host also has 10.0.77.22 on lan0; to choose another address, use --public-ip ADDRESS
-    join: the DNS address for containers is 172.17.0.1
-    join: this host will create a new cluster. If the cluster is unsecured, anyone who can reach a host can read and change all of its data.
-    join: If it is secured, new hosts and API requests need tokens, but DNS queries do not. To skip this prompt, pass --secure or --insecure
-    join: secure the cluster? [Y/n]
 scripts/join.sh on a terminal --secure says what it will change in a cluster that runs, and no changes nothing:
   - |
     join: using the public address 10.0.78.5 (set in compose/.env). This host also has 10.0.77.22 on lan0; to choose another address, use --public-ip ADDRESS
@@ -20,6 +13,6 @@ scripts/join.sh on a terminal --secure does not lose the management token which 
   - - "Management token: SECRET"
     - "join: save the management token now, because it is not shown again: SECRET"
 scripts/join.sh on a terminal --secure does not lose the management token if nobody answers the prompt:
-  - - "join: warning: this host has a copy of the management token, because the run that secured the cluster was unattended or did not finish. Print the token, save it, and then delete the copy:"
+  - - "join: warning: this host has a copy of the management token, because the run that secured the cluster had no terminal, was unattended or did not finish. Print the token, save it, and then delete the copy:"
     - "  docker exec -u 10001 rollcall-registry-1 cat /data/management-token"
     - "  docker exec -u 10001 rollcall-registry-1 rm /data/management-token"

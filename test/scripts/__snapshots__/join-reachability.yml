@@ -12,9 +12,3 @@ scripts/join.sh and the addresses of the host fails behind a firewall, and keeps
       - The members have a route to 10.0.78.5. To choose another address of this host, use --public-ip ADDRESS.
       - "registry status" on a member shows a leader.
       - There is no NAT between the hosts. To connect hosts through NAT, run scripts/join.sh --tunnel on the members, then add --tunnel to the join command on this host (docs/guides/nat.md). Alternatively, run the cluster over a VPN such as Tailscale (docs/guides/vpn.md)
-scripts/join.sh and the addresses of the host with a second, public address warns that an unsecured cluster listens there, whatever HTTP_BIND is:
-  - - "join: warning: this cluster is unsecured, so anyone who can reach 203.0.113.77 can read and change all of its data. Run scripts/join.sh --secure to secure it without downtime"
-    - "join: warning: the agent listens on the public address 203.0.113.77 (ports 8300 to 8302 and 8500), so anyone on the internet can read and change the cluster's data. Docker's published ports bypass ufw, so only your provider's firewall or the DOCKER-USER chain can block them"
-scripts/join.sh and the addresses of the host with a second, public address warns about the HTTP API of a cluster in a private network, until HTTP_BIND is set:
-  - - "join: warning: the agent listens on the public address 203.0.113.77 (port 8500), so anyone on the internet can read and change the cluster's data. Docker's published ports bypass ufw, so only your provider's firewall or the DOCKER-USER chain can block them"
-    - "join: to keep the HTTP API off 203.0.113.77, set HTTP_BIND=10.0.78.5 in compose/.env, then run this script again"

@@ -39,13 +39,19 @@ scripts/join.sh says plainly what is wrong contradicting options:
     scripts/join.sh: --network cannot be combined with --no-network
 scripts/join.sh says plainly what is wrong a name as an allowed source:
   - |
-    scripts/join.sh: --allow-from: expected an IP address, a range such as 203.0.113.0/24, or "none" to clear the list, received "office"
+    scripts/join.sh: --allow-from: expected an IP address or a range such as 203.0.113.0/24, received "office"
 scripts/join.sh says plainly what is wrong an allowed range with too long a prefix:
   - |
-    scripts/join.sh: --allow-from: expected an IP address, a range such as 203.0.113.0/24, or "none" to clear the list, received "192.0.2.0/33"
+    scripts/join.sh: --allow-from: expected an IP address or a range such as 203.0.113.0/24, received "192.0.2.0/33"
 scripts/join.sh says plainly what is wrong no allowed source and an allowed source:
   - |
     scripts/join.sh: --allow-from: "none" clears the list, and cannot be combined with addresses
+scripts/join.sh says plainly what is wrong an invalid saved source:
+  - |
+    scripts/join.sh: ALLOW_FROM in compose/.env: expected an IP address or a range such as 203.0.113.0/24, received "192.0.2"
+scripts/join.sh says plainly what is wrong a join token for an unsecured cluster:
+  - |
+    scripts/join.sh: --insecure cannot be combined with --secure or with a join token
 scripts/join.sh says plainly what is wrong an address of another host:
   - |
     scripts/join.sh: 10.0.77.16 (set with --public-ip) is not an address of this host, which has 10.0.77.22 on lan0, 10.0.78.5 on lan1. If the host is behind NAT, use one of its local addresses that the other hosts can reach, or add --tunnel (docs/guides/nat.md)

@@ -18,7 +18,7 @@ scripts/join.sh starts the containers a member is shown the cluster, a name that
       http://10.0.78.5:8500/ui/            (web UI: services, problems and recent events)
       registrator explain rollcall-registry-1            (shows why a container is or is not registered)
     join: DNS works: a container on host1 resolved host2.node.consul to 10.0.77.16
-    join: warning: this cluster is unsecured, so anyone who can reach 10.0.78.5 can read and change all of its data. Run scripts/join.sh --secure to secure it without downtime
+    join: warning: this cluster is unsecured, so any machine that reaches this host from a private address can read and change all of its data. Run scripts/join.sh --secure to secure it without downtime
 scripts/join.sh starts the containers a member of a secured cluster is told last how to use the token, with a command that works as typed:
   - - "join: the management token was printed when the cluster was secured"
     - "join: to use the token in this shell, run this command and paste the token:"
@@ -50,7 +50,7 @@ scripts/join.sh starts the containers a host is no member before a leader is kno
       registry members
       http://10.0.78.5:8500/ui/            (web UI: services, problems and recent events)
       registrator explain rollcall-registry-1            (shows why a container is or is not registered)
-    join: warning: this cluster is unsecured, so anyone who can reach 10.0.78.5 can read and change all of its data. Run scripts/join.sh --secure to secure it without downtime
+    join: warning: this cluster is unsecured, so any machine that reaches this host from a private address can read and change all of its data. Run scripts/join.sh --secure to secure it without downtime
 scripts/join.sh starts the containers a host that the cluster refuses is told why, and what to do:
   - |
     scripts/join.sh: the cluster rejected this host: Failed to join 10.0.78.9:8301: the name "host1" is taken: 10.0.78.9:8301 has it [name-taken 10.0.78.9:8301]. Choose another name with scripts/join.sh --name NAME
@@ -71,7 +71,7 @@ scripts/join.sh starts the containers builds images anew that were made from oth
     - "join: installed commands in FOLDER/bin: registry registrator"
 scripts/join.sh starts the containers begins no second protected cluster on a host that has lost its data:
   - |
-    scripts/join.sh: according to compose/.env this host belongs to a secured cluster, but its data is missing. To rejoin, create a token on a member with "registry secure join-token", then run scripts/join.sh --secure ADDRESS TOKEN with that member's address. To create a new cluster instead, run scripts/join.sh --secure
+    scripts/join.sh: according to compose/.env this host belongs to a secured cluster, but its data is missing. To rejoin, create a token on a member with "registry secure join-token", then run scripts/join.sh ADDRESS TOKEN with that member's address. To create a new cluster instead, run scripts/join.sh --secure
 scripts/join.sh starts the containers --hand-out does so also where nothing is handed out unasked, and leaves no half of an archive:
   - |
     scripts/join.sh: could not pack the images (see above); Docker temporarily needs twice their size in free disk space
