@@ -15,8 +15,8 @@
 #   --once         Stop and remove the demo when it has finished.
 #   --no-install   Do not install anything on this machine. If a requirement is missing, report it and exit.
 #   --power-cut    Cut the power of host1 in the running demo, and show with requests how the application recovers.
-#                  With Docker, first secure the cluster and give the application's visit counter a Redis with
-#                  failover on host1, which takes a few minutes. Then also show that the count continues on host2.
+#                  With Docker, first enable the private network and give the application's visit counter a Redis
+#                  with failover on host1, which takes a few minutes. Then also show that the count continues on host2.
 #   --power-on     Start host1 again, and wait until host1 answers requests.
 #   --down         Stop and remove a demo that an earlier run left running.
 #
@@ -123,27 +123,19 @@ report_is_complete() {
       nodes["host1(" one ")."] && nodes["host2(" two ")."]) }'
 }
 
-# page_shows_four URL: the page of the application has both of its ports on both hosts.
-page_shows_four() {
-  node -e 'fetch(process.argv[1]).then((answer) => answer.text()).then((page) => {
-    const found = new Set(page.match(/(?:10\.0\.77|127\.\d+\.\d+)\.(?:22|16):200[12]/g))
-    process.exitCode = found.size === 4 ? 0 : 1
-  })' "$1"
-}
-
 explain_report() { note 'An "element" is one instance of the application. Each application host runs two instances.'; }
 
-# last_step ADDRESS: checks the web page there, and says how to open it. Ends the script with --once; otherwise commands to try follow.
+# last_step ADDRESS [TOKEN]: checks the web page there, and says how to open it. Ends the script with --once; otherwise commands to try follow.
 last_step() {
   local server
   step 'The web UI'
-  until_so 20 'the four instances in the web UI' page_shows_four "http://$1/ui/services/distributed_app"
+  until_so 20 'the four instances in the web UI' env "SIGN_IN_TOKEN=${2:-}" node "$root/scripts/demo/page-check.ts" "http://$1"
   if [[ $once == yes ]]; then
     say 'The web UI shows all four instances. To keep the demo running and open it in your browser, omit --once.'
     exit 0
   fi
   read -r _ _ server _ <<<"${SSH_CONNECTION:-}"
-  say "http://$1/ui/"
+  say "http://$1/ui/${2:+   (sign in with the management token of the demo: $2)}"
   note "From another computer, run ssh -L 8500:$1 ${SUDO_USER:-$(id -un)}@${server:-$HOSTNAME} and open localhost:8500/ui/ there."
   title 'The demo is still running. Try these commands:'
 }

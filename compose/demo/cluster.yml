@@ -1,8 +1,8 @@
 # The demo application on two hosts of a cluster, and its client on the host named host3. Run this in the root of the clone:
 #
-#   docker rollcall compose -f compose/demo/cluster.yml up -d
+#   DEMO_TOKEN=SECRET docker rollcall compose -f compose/demo/cluster.yml up -d
 #
-# README.md in this directory lists the settings.
+# README.md in this directory lists the settings, and says how to create the token.
 name: demo
 
 x-common: &common

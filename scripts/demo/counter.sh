@@ -2,18 +2,18 @@
 # Sourced by scripts/demo.sh: gives the application of the running demo a Redis with failover on host1, for --power-cut.
 # Each step can be repeated, after an interruption or for the next power cut.
 
-# Failover needs a secured cluster and the private network, which the rest of the demo does without.
+# Failover needs the private network, which the rest of the demo does without.
 enable_private_network() {
   local host lacking=()
   for host in host1 host2 host3; do
     [[ -n $(container_on "$host" network) ]] || lacking+=("$host")
   done
   ((${#lacking[@]} > 0)) || return 0
-  step 'Secure the cluster and connect its hosts with a private network, which failover needs'
+  step 'Connect the hosts with a private network, which failover needs'
   note 'The demo stops each agent first. Otherwise join.sh would replace the agent without downtime, which takes much longer.'
   for host in "${lacking[@]}"; do
     type_on "$host" <<<'docker stop rollcall-registry-1' | sed '2,$d'
-    join_on "$host" --secure --network --yes
+    join_on "$host" --network --yes
   done
 }
 

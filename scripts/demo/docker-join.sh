@@ -4,6 +4,12 @@
 # Options of env. Variables of the user's shell may point to a real cluster.
 without_real_cluster=(-u CONSUL_HTTP_ADDR -u CONSUL_HTTP_TOKEN -u CONSUL_HTTP_TOKEN_FILE -u ROLLCALL_BACKUP_PASSWORD)
 
+# The management token of the demo's cluster. --power-cut reads the file in a later run, also while host1 is off.
+token_file=$disks/host1/rollcall/management-token
+
+# with_token HOST COMMAND...
+with_token() { on "$1" env "${without_real_cluster[@]}" "CONSUL_HTTP_TOKEN_FILE=$token_file" "${@:2}"; }
+
 # scripts/join.sh needs Compose. Debian's Compose 2 fits every engine, and is only unpacked; other systems install their own.
 find_compose() {
   if docker compose version >/dev/null 2>&1; then return; fi
@@ -25,17 +31,36 @@ copy_scripts() { # HOST
 # join_on HOST ARGUMENT...: without a terminal, so that it asks nothing. All hosts have the images, so none hands them out.
 join_on() {
   local words=(./scripts/join.sh "${@:2}")
-  say "$1\$ ${words[*]}"
+  say "$1\$ ${words[*]/#server.*/JOIN_TOKEN}"
   quietly "setting up $1" on "$1" env "${without_real_cluster[@]}" -C "$disks/$1/rollcall" JOIN_FILES_PORT=none "${words[@]}" ||
     fail "scripts/join.sh failed on $1; see the error above"
 }
 
-join_cluster() { # HOST [ADDRESS]
+agent_token=-token-file=/data/security/tokens/agent
+
+join_cluster() { # HOST [ADDRESS JOIN_TOKEN]
   copy_scripts "$1"
   join_on "$@"
-  on "$1" docker exec "$(container_on "$1" registry)" registry members -status=alive | grep "^$1 " >/dev/null ||
+  on "$1" docker exec "$(container_on "$1" registry)" registry members -status=alive "$agent_token" | grep "^$1 " >/dev/null ||
     fail "$1 did not join; the output of scripts/join.sh was: $(<"$folder/output")"
   say "$1 has joined the cluster"
+}
+
+# printed PATTERN WHAT: the group of the extended pattern, at its first match in the output of the last `quietly`.
+printed() {
+  local pattern=$1
+  [[ $(<"$folder/output") =~ $pattern ]] || fail "expected $2 in this output: $(<"$folder/output")"
+  say "${BASH_REMATCH[1]}"
+}
+
+create_cluster() {
+  local join_token
+  join_cluster host1
+  (umask 077 && printed 'Management token[^:]*: ([0-9a-f-]{36})' 'the management token' >"$token_file")
+  join_token=$(printed '(server\.[^ .]{24}\.[0-9a-f]{64})' 'a join token')
+  note 'The cluster is secured. join.sh has printed the management token, and a join token for two more hosts.'
+  join_cluster host2 10.0.77.22 "$join_token"
+  join_cluster host3 10.0.77.22 "$join_token"
 }
 
 container_on() { on "$1" docker ps --filter "label=com.docker.compose.service=$2" --format '{{.Names}}'; }
@@ -44,7 +69,7 @@ container_on() { on "$1" docker ps --filter "label=com.docker.compose.service=$2
 plugin_on() {
   local engines
   engines=$("$root/scripts/hosts.sh" status | awk '{ print $1 "=" $4 }' | paste -sd,)
-  on "$1" env "${without_real_cluster[@]}" "ROLLCALL_ENGINES=$engines" docker rollcall "${@:2}"
+  with_token "$1" "ROLLCALL_ENGINES=$engines" docker rollcall "${@:2}"
 }
 
 deploy_file() { # FILE WHAT
@@ -55,13 +80,19 @@ deploy_file() { # FILE WHAT
 
 # The plugin cannot use Compose 1.
 deploy_programs() {
+  local token words=(acl token create -policy-name rollcall-distributed_app)
   if ! on host1 docker compose version >/dev/null 2>&1; then
     join_on host1 --with app
     join_on host2 --with app
     join_on host3 --with client
     return
   fi
-  deploy_file compose/demo/cluster.yml 'the application'
+  say "host1\$ registry ${words[*]}      # becomes DEMO_TOKEN"
+  CONSUL_HTTP_TOKEN=$(<"$token_file") quietly 'creating a token' \
+    on host1 docker exec -e CONSUL_HTTP_TOKEN "$(container_on host1 registry)" registry "${words[@]}" ||
+    fail 'could not create a token for the application; see the error above'
+  token=$(printed 'SecretID: +([0-9a-f-]{36})' 'a token')
+  DEMO_TOKEN=$token deploy_file compose/demo/cluster.yml 'the application'
   sed -n '/^SERVICE /,$p' "$folder/output"
 }
 
@@ -73,9 +104,7 @@ docker_story() {
   find_compose
 
   step 'Create a cluster with one command on each host'
-  join_cluster host1
-  join_cluster host2 10.0.77.22
-  join_cluster host3 10.0.77.22
+  create_cluster
   until_so 60 'three servers in DNS' dns_has host3 consul.service.consul 10.0.77.22 10.0.77.16 10.0.77.17
 
   step 'Start a container with a published port, and resolve its name from any host'
@@ -93,7 +122,7 @@ docker_story() {
   explain_report
 
   on host3 test -f /usr/local/bin/registry || registry="docker exec $(container_on host3 registry) registry"
-  docker_page
+  docker_page "$(<"$token_file")"
   if publishes_application; then
     say "  scripts/demo.sh --power-cut                              # cuts host1's power, and shows the application and its data recovering"
   else
@@ -101,7 +130,7 @@ docker_story() {
   fi
   cat <<WORDS
   scripts/hosts.sh run host3 -- docker logs -f $client
-  scripts/hosts.sh run host3 -- $registry status
+  scripts/hosts.sh run host3 -- $registry status $agent_token
   scripts/hosts.sh run host2 -- docker stop redis.0        # removes redis.service.consul from DNS
   scripts/hosts.sh cut host2                               # disconnects its network; undo with "heal host2"
   scripts/demo.sh --book                                   # replaces this demo with the chapter of The Docker Book

@@ -87,14 +87,14 @@ dns_has() {
   [[ $(on "$1" dig +short +time=2 +tries=1 @172.17.0.1 "$2" A | sort) == "$(printf '%s\n' "${@:3}" | sort)" ]]
 }
 
-# docker_page: the last step, with the web page of host3. The process that carries it to this machine's loopback ends with the hosts; that
+# docker_page [TOKEN]: the last step, with the web page of host3. The process that carries it to this machine's loopback ends with the hosts; that
 # of an earlier demo is replaced.
 docker_page() {
   local switch=${ROLLCALL_HOSTS:-rollcall}-switch address
   ip netns pids "$switch" | xargs -r kill
   address=$(node "$root/scripts/demo/page-port.ts" "$switch" 10.0.77.17:8500 {told}>&-) ||
     fail 'could not open a port for the web UI; see the error above'
-  last_step "$address"
+  last_step "$address" "$@"
 }
 
 # Fails if a container is left. Until they are removed, the processes for the private network and for failover create containers.

@@ -23,6 +23,7 @@ docker_power() {
   on host2 true 2>/dev/null || fail 'host2 is off; run scripts/hosts.sh start host2 first'
   publishes_application ||
     fail 'the application of this demo publishes no port for requests; run scripts/demo.sh --docker first, with Compose 2 or later'
+  [[ -s $token_file ]] || fail "the demo's management token is missing from $token_file; run scripts/demo.sh --docker first"
   if [[ $power == on ]]; then
     say 'Starting host1 …'
     "$root/scripts/hosts.sh" start host1

@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict'
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { existsSync, mkdirSync, readFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { byEffort, fullEffort } from '../../effort.ts'
 import { assertMentions } from '../../mentions.ts'
@@ -120,7 +120,7 @@ describe('the demo on three Docker engines', () => {
     const output = demo('--docker')
     assert.ok(output.split('\n').filter((line) => line !== '').length <= 40, output)
     assert.doesNotMatch(output, /\b(err|warn|fail|cannot)/i)
-    assert.match(output, /^host2\$ \.\/scripts\/join\.sh 10\.0\.77\.22\nhost2 has joined the cluster$/m)
+    assert.match(output, /^host2\$ \.\/scripts\/join\.sh 10\.0\.77\.22 JOIN_TOKEN\nhost2 has joined the cluster$/m)
     assert.match(
       output,
       /^host1\$ docker rollcall compose .* up -d\n.*\ndistributed_app +host1, host2 .*\ndistributed_client +host3 /m,
@@ -129,6 +129,13 @@ describe('the demo on three Docker engines', () => {
     assert.equal(output.match(/^We can also resolve DNS/gm)?.length, 1, output)
     assertMentions(output, 'scripts/demo.sh --power-cut')
     assert.equal(settings(), before)
+  })
+
+  it('has secured the cluster, and join.sh has kept the management token, because it had no terminal', () => {
+    for (const host of names) assert.equal(hosts.ask(host, 'GET', '/v1/kv/a').status, 403)
+    const agent = '$(docker ps -q --filter label=com.docker.compose.service=registry)'
+    const printed = readFileSync(join(hosts.disk('host1'), 'rollcall/management-token'), 'utf8').trim()
+    assert.equal(hosts.type('host1', `docker exec -u 10001 ${agent} cat /data/management-token`), printed)
   })
 
   it('--power-cut shows that host2 takes all requests and continues the count, and the client goes on with host2', async () => {
@@ -158,16 +165,20 @@ describe('the demo on three Docker engines', () => {
   })
 
   if (byEffort(false, true)) {
-    it('the demo goes on when join.sh --secure protects the running cluster', async () => {
+    it('the demo goes on when join.sh --secure protects a running cluster', async () => {
       const joinScript = (host: HostName, words = '') =>
-        hosts.type(host, `DOCKER_CONFIG=${composeConfig()} ${hosts.disk(host)}/rollcall/scripts/join.sh ${words}`)
+        hosts.type(
+          host,
+          `JOIN_FILES_PORT=none DOCKER_CONFIG=${composeConfig()} ${hosts.disk(host)}/rollcall/scripts/join.sh ${words}`,
+        )
+      hosts.removeContainers()
+      for (const host of names) {
+        rmSync(join(hosts.disk(host), 'rollcall/compose/.env'))
+        const words = `--insecure --with ${host === 'host3' ? 'client' : 'app'} ${host === 'host1' ? '' : addresses.host1}`
+        assertMentions(joinScript(host, words), 'scripts/join.sh --secure')
+      }
       hosts.untilVotingAndSaved()
       await until('four healthy instances', () => hosts.dig('host3', 'distributed_app.service.consul').length === 2)
-      // Only the containers that join.sh starts get tokens.
-      for (const host of names) {
-        hosts.type(host, 'docker ps -q --filter label=com.docker.compose.project=demo | xargs docker stop')
-        assertMentions(joinScript(host, `--with ${host === 'host3' ? 'client' : 'app'}`), 'scripts/join.sh --secure')
-      }
       const outputs = names.map((host) => joinScript(host, '--secure'))
       for (const output of outputs) assertMentions(output.split('\n').at(-5), 'registry secure -require-tokens')
       hosts.type(
