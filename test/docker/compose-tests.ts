@@ -70,7 +70,11 @@ export class ComposeHosts {
   /** Asserts that join.sh makes three members, and that a second run changes nothing. */
   async assertJoinsOnce(): Promise<void> {
     const hosts = this.#hosts
-    const options = { host1: '--with app', host2: '10.0.77.22 --with app', host3: '10.0.77.22 --with client' }
+    const options = {
+      host1: '--insecure --with app',
+      host2: '10.0.77.22 --with app',
+      host3: '10.0.77.22 --with client',
+    }
     const joinScript = (host: HostName, words = options[host]) =>
       hosts.type(host, `COMPOSE='${this.#command}' ${this.#folder}/${host}/scripts/join.sh ${words}`)
     const state = () =>

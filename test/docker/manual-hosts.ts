@@ -46,7 +46,7 @@ export function typePages(beginning: 'joined' | 'consul' | 'docker'): void {
     }
     if (beginning !== 'joined') return
     for (const host of names)
-      hosts.type(host, `${folder}/${host}/scripts/join.sh ${host === 'host1' ? '' : addresses.host1}`)
+      hosts.type(host, `${folder}/${host}/scripts/join.sh ${host === 'host1' ? '--insecure' : addresses.host1}`)
     hosts.untilVotingAndSaved()
   }
   const removeAddedContainers = async () => {

@@ -35,7 +35,7 @@ describe('hosts with IPv6 alone', () => {
   })
 
   it('are a cluster, and join.sh says how their containers get IPv6', async () => {
-    const first = joinScript('host2', '--servers 1')
+    const first = joinScript('host2', '--insecure --servers 1')
     assertMentions(first, 'PUBLIC_IP=[fd77::16]', 'scripts/join.sh fd77::16 ', '/etc/docker/daemon.json')
     const [remedy] = /\{.*"ipv6".*\}/.exec(first) ?? []
     assert.ok(remedy, first)

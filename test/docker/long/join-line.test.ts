@@ -71,7 +71,7 @@ describe('the line that join.sh prints', () => {
   })
 
   it('starts nothing when the hash is another one, or a file', () => {
-    assertMentions(onFirst('--with app --servers 2'), 'host1 has no vote', 'list-peers')
+    assertMentions(onFirst('--insecure --with app --servers 2'), 'host1 has no vote', 'list-peers')
     const nothing = () => assert.equal(hosts.type('host2', 'docker ps -aq; docker images -q; find /opt -type f'), '')
     const other = line.replace(/([0-9a-f])$/, (digit) => (digit === '0' ? '1' : '0'))
     const refused = paste('host2', other)
@@ -131,7 +131,7 @@ describe('the line that join.sh prints', () => {
     hosts.removeContainers()
     removeFolders()
     rmSync(`${folder}/compose/.env`)
-    const output = onFirst('--secure --servers 2')
+    const output = onFirst('--servers 2')
     management = /^Management token.*: (\S+)$/m.exec(output)?.[1] ?? assert.fail()
     assert.match(line, / --secure \S+$/)
     assertMentions(proofOfNames(joins('host2')), 'host2', '10.0.77.22')

@@ -48,20 +48,11 @@ describe('a VPS and a host behind NAT, without --tunnel', () => {
     })
     after(() => Promise.all(machines.map((machine) => internet.try(machine, `ip link delete ${device(machine)}`))))
 
-    it('the first host fits the MTU to the VPN, and warns about the HTTP API on its public address', async () => {
+    it('the first host fits the MTU to the VPN, and keeps the HTTP API inside the VPN', async () => {
       const words = `join.sh --secure --network --public-ip ${vpnAddresses.vps}`
       created = await internet.type('vps', `JOIN_FILES_PORT=8510 ${internet.script('vps', words)}`)
       managementToken = /Management token.*: (\S+)/.exec(created)?.[1] ?? assert.fail(created)
-      assertMentions(created, 'NETWORK_MTU=1200', publicAddresses.vps, `HTTP_BIND=${vpnAddresses.vps}`)
-      assert.ok(await opensApi('outsider', publicAddresses.vps))
-    })
-
-    it('HTTP_BIND keeps the HTTP API inside the VPN', async () => {
-      await internet.type('vps', `echo HTTP_BIND=${vpnAddresses.vps} >>${internet.folder}/vps/compose/.env`)
-      assert.doesNotMatch(
-        await internet.type('vps', `JOIN_FILES_PORT=8510 ${internet.script('vps', 'join.sh')}`),
-        /also listens/,
-      )
+      assertMentions(created, 'NETWORK_MTU=1200')
       assert.deepEqual(
         [await opensApi('outsider', publicAddresses.vps), await opensApi('nas', vpnAddresses.vps)],
         [false, true],

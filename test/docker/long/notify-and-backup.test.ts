@@ -46,7 +46,7 @@ describe('an agent in a container', () => {
       for (const path of [secrets, join(secrets, 'url')]) chownSync(path, 10001, 10001)
       const settings = ['NOTIFY_FORMAT=json', `NOTIFY_FOLDER=${secrets}`, 'BACKUP_INTERVAL=24h', `COMPOSE_FILE=${file}`]
       appendFileSync(join(home(host), 'compose/.env'), `${settings.join('\n')}\n`)
-      const joined = hosts.try(host, `${home(host)}/scripts/join.sh`)
+      const joined = hosts.try(host, `${home(host)}/scripts/join.sh --insecure`)
       assert.equal(joined.code, 0, joined.output)
       const inRegistry = (words: string) =>
         hosts.try(

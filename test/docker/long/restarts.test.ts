@@ -79,7 +79,7 @@ describe('hosts that differ', () => {
   })
 
   it('join with scripts/join.sh, which says what to do about a resolver that has port 53', async () => {
-    joins('host1')
+    joins('host1', '--insecure')
     resolver(dnsmasq)
     const refused = joinScript('host2', addresses.host1)
     assert.equal(refused.code, 1, refused.output)

@@ -45,12 +45,13 @@ export function withoutTunnelTests(internet: Internet): void {
   const untilNoProblem = () => until('the VPS has no problem', async () => (await status()).Problems.length === 0)
 
   describe('an unsecured cluster', () => {
-    before(() => create('--insecure'))
+    before(() => create(`--insecure --allow-from ${publicAddresses['home-a']}`))
     after(() => uninstall(internet, 'vps', 'nas'))
 
-    it('join.sh, status and doctor warn about the public address and ufw', async () => {
+    it('join.sh, status and doctor warn about the public address', async () => {
       const [shown, examined] = [await registry('status'), await registry('doctor')]
-      for (const output of [created, shown.output, examined.output])
+      assertMentions(created, 'public address', publicAddresses.vps, 'unencrypted')
+      for (const output of [shown.output, examined.output])
         assertMentions(output, /public\s+address/, publicAddresses.vps, 'ufw')
       assert.deepEqual([shown.code, examined.code], [0, 1])
     })
