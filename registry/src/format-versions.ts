@@ -15,4 +15,4 @@ export const firstFormat: FormatVersion = 1
 /** The lowest level at which agents write. The leader raises a new or stored cluster to this level before any other write. */
 export const minimumFormat: FormatVersion = 9
 /** The highest version that this build supports. */
-export const newestFormat: FormatVersion = 9
+export const newestFormat: FormatVersion = 10

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { isDeepStrictEqual } from 'node:util'
-import { newestFormat } from '../../registry/src/format-versions.ts'
+import { minimumFormat } from '../../registry/src/format-versions.ts'
 import { run } from '../../registry/test/processes/cluster.ts'
 import { lost } from './differences.ts'
 import { recorded, recordedFile, releases } from './releases.ts'
@@ -21,12 +21,12 @@ async function assertContent(target: Target, expected: Content): Promise<void> {
 }
 
 /** The leader raises the level by itself, before the first write. */
-async function assertWritesAtNewestLevel(cluster: StoredCluster): Promise<void> {
+async function assertWritesAtMinimumLevel(cluster: StoredCluster): Promise<void> {
   for (const host of cluster.hosts) {
     const target = cluster.targetOf(host)
     await send(target, `PUT /v1/kv/new/${host.name}`, 'written')
     assert.equal(await send(cluster.first, `GET /v1/kv/new/${host.name}?raw&consistent`), 'written')
-    assert.equal(JSON.parse(await send(target, 'GET /v1/rollcall/levels')).Level, newestFormat)
+    assert.equal(JSON.parse(await send(target, 'GET /v1/rollcall/levels')).Level, minimumFormat)
   }
 }
 
@@ -37,12 +37,12 @@ for (const { commit, version } of releases) {
       // The first release cannot secure a cluster.
       if (layout === 'secured-server' && version === '0.1.0') continue
 
-      it(`${layout}: starts with the same content, accepts writes at the newest level, and starts again`, async () => {
+      it(`${layout}: starts with the same content, accepts writes at the minimum level, and starts again`, async () => {
         assert.ok(stored)
         await using cluster = await StoredCluster.create(layout, stored.token)
         cluster.unpack(recordedFile(commit, `agents/${layout}.tar.zst`))
         await cluster.start()
-        await assertWritesAtNewestLevel(cluster)
+        await assertWritesAtMinimumLevel(cluster)
         await assertContent(cluster.first, stored.content)
 
         await cluster.kill()
@@ -52,7 +52,7 @@ for (const { commit, version } of releases) {
       })
     }
 
-    it('one of three servers: is recovered alone, with the same keys and at the newest level', async () => {
+    it('one of three servers: is recovered alone, with the same keys and at the minimum level', async () => {
       const { token, content } = recorded(commit, 'agents/three-servers') as StoredContent
       await using cluster = await StoredCluster.create('three-servers', token)
       cluster.unpack(recordedFile(commit, 'agents/three-servers.tar.zst'))
@@ -61,7 +61,7 @@ for (const { commit, version } of releases) {
       assert.equal(code, 0, output)
       await cluster.start([survivor])
       assert.equal(await send(cluster.first, 'PUT /v1/kv/new/host1'), 'true')
-      assert.equal(JSON.parse(await send(cluster.first, 'GET /v1/rollcall/levels')).Level, newestFormat)
+      assert.equal(JSON.parse(await send(cluster.first, 'GET /v1/rollcall/levels')).Level, minimumFormat)
       const keys = Object.entries(content).filter(([request]) => request.includes('/v1/kv/'))
       assert.notDeepEqual(keys, [])
       await assertContent(cluster.first, Object.fromEntries(keys))

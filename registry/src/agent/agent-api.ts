@@ -9,6 +9,7 @@ import type { NamingScheme } from '../api/container-meta.ts'
 import type { ContainerReport } from '../api/container-reports.ts'
 import type { FirstPeersShape, TunnelHostRequest } from '../api/network-peers.ts'
 import type { Notice } from '../api/notices.ts'
+import type { RotationStatus } from '../api/plugin/rotation.ts'
 import type { FormatVersion } from '../format-versions.ts'
 import type { Isolation } from '../gossip/isolation.ts'
 import type { CheckDefinition } from '../health/check-definition.ts'
@@ -262,13 +263,24 @@ export interface SecurityStatus {
   target: SecurityStage | 0
   /** The obstacles to the next stage, as the leader sees them: a sentence for each agent. */
   obstacles: string[]
-  /** The certificate of the cluster's authority, in PEM format; '' if it has none. */
+  /** The certificate of the cluster's authority in PEM format, and during a rotation both certificates; '' if it has none. */
   authority: string
   /** Clients that recently sent requests without a token, while none is required. */
   tokenless: (TokenlessClient & { node: NodeName })[]
 }
 
+/** The rotation of the cluster's CA, gossip key and hosts' tokens. */
+export interface RotationApi {
+  /** @throws NoLeader */
+  status(): Promise<RotationStatus>
+  /** Does nothing while a rotation is running. Raises the cluster's level if necessary. @throws Refused, as `AgentApi.write` */
+  begin(): Promise<void>
+  /** Ends the old secrets. Can be repeated. @throws Refused until every host has switched */
+  retire(): Promise<void>
+}
+
 export interface SecurityApi {
+  readonly rotation: RotationApi
   /** Called for each request that needed a permission and had no token. */
   onRequestWithoutToken(address: string, program: string): void
   /** @throws NoLeader */

@@ -294,8 +294,8 @@ export class Agent implements AgentApi {
     const members = () => pools.members('lan')
     this.resources = new Resources({ clock: io.clock, rpc, node: name, datacenter, members })
     this.levels = new FormatVersions({ forward, replication, rpc, operator, members, level, expectServer, leaderLoop })
-    const parts = { io, expectServer, rpc, forward, replication, store, pools, keyrings, acl }
-    this.#protection = openClusterSecurity(options, parts)
+    const parts = { io, deadlines, expectServer, rpc, forward, replication, store, pools, keyrings, acl, replica }
+    this.#protection = openClusterSecurity(options, { ...parts, levels: this.levels, nodeId: nodeFile.id })
     this.security = this.#protection ?? unprotected()
     this.#serverAclWrites = new ServerAclWrites({ rpc, forward, datacenter, server })
     this.suspects = this.#openSuspectedHosts()
@@ -579,7 +579,7 @@ export class Agent implements AgentApi {
     if (this.#left) return
     this.#left = true
     this.#io.log('info', 'consul', this.#options.server ? 'server starting leave' : 'client starting leave')
-    await this.#antiEntropy.leave()
+    await Promise.all([this.#antiEntropy.leave(), this.#protection?.announceLeave()])
     if (isForGood) await this.#announceNetworkDeparture()
     if (isForGood) await this.#protection?.removeOwnTokens()
     await this.#server?.transferLeadership()

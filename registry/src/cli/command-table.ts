@@ -683,6 +683,11 @@ const commandRows = [
     load: async () => (await import('./commands/secure-join-token.ts')).secureJoinToken,
   },
   {
+    name: 'secure rotate',
+    summary: "Replaces the CA, the gossip key and the hosts' tokens",
+    load: async () => (await import('./commands/secure-rotate.ts')).secureRotate,
+  },
+  {
     name: 'secure',
     summary: 'Secures an existing cluster without downtime',
     load: async () => (await import('./commands/secure.ts')).secure,

@@ -9,9 +9,11 @@ import type { AclApi, LocalApi, MembersApi, NoticesApi, SelfApi } from '../agent
 import { agentFormats } from '../agent/format-versions/agent-formats.ts'
 import { withoutStaleNames } from '../agent/members/stale-names.ts'
 import { syncProblemOf } from '../agent/members/sync-problems.ts'
+import { rotationStatus } from '../agent/security/rotation-steps.ts'
 import { containerPhase, isUnconfirmed } from '../api/container-meta.ts'
 import type { DeviceShape, TunnelHostShape } from '../api/network-peers.ts'
 import type { Notice } from '../api/notices.ts'
+import type { RotationStatus } from '../api/plugin/rotation.ts'
 import type { JobName, JobState } from '../api/plugin/scheduled-jobs.ts'
 import { shownText, withoutSecrets } from '../api/secrets.ts'
 import type { Isolation } from '../gossip/isolation.ts'
@@ -148,6 +150,7 @@ export interface ClusterState {
   naming: Naming
   /** The cluster is protected, but for requests without a token. */
   isStillOpen: boolean
+  rotation: RotationStatus
   /** Empty for a reader without `acl:read`. */
   ruleFaults: readonly RuleFault[]
 }
@@ -230,6 +233,7 @@ export function* clusterStateSteps(
     ownAddress: api.identity.address,
     naming: api.view.naming,
     isStillOpen: isStillOpen(api),
+    rotation: rotationStatus(api.view.security.security, api.members('lan')),
     ruleFaults: api.logins.ruleFaults(),
   }
 }

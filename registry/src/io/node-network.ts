@@ -4,6 +4,7 @@
  * closing (a cut cable, a stopped machine) are detected by a ping: after frames were sent, the peer must answer an empty frame
  * within `silenceMax`. TCP alone would retransmit for minutes, and delay new frames after the network has healed.
  */
+import type { X509Certificate } from 'node:crypto'
 import { createSocket, type Socket as UdpSocket } from 'node:dgram'
 import { type AddressInfo, connect, createServer, isIPv4, isIPv6, type Server, type Socket } from 'node:net'
 import { TLSSocket } from 'node:tls'
@@ -24,7 +25,7 @@ import type {
   SourcePort,
 } from './io.ts'
 import { LogThrottle } from './log-throttle.ts'
-import { endedProofOf, type PeerTls, proofOf, secureConnection } from './node-peer-tls.ts'
+import { endedProofOf, hasLostTrust, type PeerTls, proofOf, secureConnection } from './node-peer-tls.ts'
 import { refuseConnection, TlsAcceptor } from './node-tls-acceptor.ts'
 import type { TlsCredentials } from './node-tls-credentials.ts'
 import { tlsFailure } from './node-tls-errors.ts'
@@ -144,6 +145,10 @@ export class NodeNetwork implements Network {
   readonly #tlsRefusals = new Map<string, TlsRefusal>()
   /** The newest credentials that a server has accepted or refused. */
   #triedCredentials: TlsCredentials | undefined
+  /** The credentials by which the open connections were last checked. */
+  #checkedCredentials: TlsCredentials | undefined
+  /** The certificate of the other side of each TLS connection. */
+  readonly #peerCertificates = new WeakMap<Socket, X509Certificate | undefined>()
   readonly #watchdog: NodeJS.Timeout
   readonly #tls: PeerTls | undefined
   readonly #acceptor: TlsAcceptor<RpcTlsSettings> | undefined
@@ -357,8 +362,9 @@ export class NodeNetwork implements Network {
       credentials: tls.credentials,
       // Peers that have a certificate prove their role with it.
       requestCertificate: true,
-      onSecure: (socket, { settings }) => {
-        const isRefused = settings.verifyIncoming && !socket.authorized
+      onSecure: (socket, credentials) => {
+        if (!this.#keepsTrust(socket, credentials)) return
+        const isRefused = credentials.settings.verifyIncoming && !socket.authorized
         const proof = isRefused ? endedProofOf(socket, tls) : proofOf(socket, tls)
         if (isRefused && proof === undefined) {
           const reason = refusedCertificate(socket)
@@ -441,6 +447,7 @@ export class NodeNetwork implements Network {
     let proof: PeerProof | undefined
     socket.on(tls === undefined ? 'connect' : 'secureConnect', () => {
       clearTimeout(timer)
+      if (tls !== undefined && !this.#keepsTrust(tls, connection.credentials)) return
       connection.connected = true
       proof = tls && this.#tls && proofOf(tls, this.#tls)
     })
@@ -541,7 +548,29 @@ export class NodeNetwork implements Network {
     socket.destroy(Object.assign(notAnAgentError(refusal ?? describeAnswer(bytes)), { refusal }))
   }
 
+  /** Closes a new connection if its handshake began before the peer's authority lost its trust. */
+  #keepsTrust(socket: TLSSocket, credentials: TlsCredentials | undefined): boolean {
+    this.#closeDistrusted()
+    const certificate = socket.getPeerX509Certificate()
+    this.#peerCertificates.set(socket, certificate)
+    if (hasLostTrust(certificate, credentials, this.#credentials('rpc'))) socket.destroy()
+    return !socket.destroyed
+  }
+
+  /** A connection would otherwise outlast the trust in the authority that has authenticated its peer. */
+  #closeDistrusted(): void {
+    const before = this.#checkedCredentials
+    const now = this.#credentials('rpc')
+    if (before === now) return
+    this.#checkedCredentials = now
+    const outgoing = [...this.#outgoing.values(), ...this.#retired].map(({ socket }) => socket)
+    for (const socket of [...this.#incoming, ...outgoing]) {
+      if (hasLostTrust(this.#peerCertificates.get(socket), before, now)) socket.destroy()
+    }
+  }
+
   #checkConnections(now: Millis): void {
+    this.#closeDistrusted()
     this.#logThrottle.tick(now)
     for (const [address, { at }] of this.#tlsRefusals)
       if (now - at > tlsRefusalLifetime) this.#tlsRefusals.delete(address)

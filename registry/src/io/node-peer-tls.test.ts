@@ -256,6 +256,22 @@ describe('TLS between agents', () => {
     assert.match(String(await exchange(bare, server)), /client didn't provide a certificate/)
   })
 
+  for (const side of ['server', 'client'] as const) {
+    it(`ends an open connection when the ${side} no longer trusts the authority of its peer`, async () => {
+      const agents = {
+        server: await open(await ours.settings('server.dc1.consul', { verifyIncoming: true })),
+        client: await open(await ours.settings('client.dc1.consul', verified)),
+      }
+      assert.deepEqual(await exchange(agents.client, agents.server), { role: 'client' })
+      let isLost = false
+      agents.client.network.onLost('rpc', () => {
+        isLost = true
+      })
+      agents[side].use(await others.settings(`${side}.dc1.consul`, { ...verified, verifyIncoming: true }))
+      await until('the end of the connection', () => isLost, 3_000)
+    })
+  }
+
   it('closes a connection that does not finish its handshake', async () => {
     const server = await open(await ours.settings('server.dc1.consul', { handshakeTimeout: 50 }))
     for (const begun of [Buffer.alloc(0), Buffer.from([0x16, 3, 1])]) {

@@ -62,9 +62,22 @@ export function endedProofOf(socket: TLSSocket, peers: PeerTls): PeerProof | und
   const age = Date.now() - Date.parse(certificate.validTo)
   if (!(age >= 0 && age <= successorPeriod)) return undefined
   // OpenSSL names the last fault that it finds, so "expired" does not say that the signature is right.
-  const authorities = [peers.credentials()?.options.ca ?? []].flat().map((pem) => new X509Certificate(pem))
-  const isOurs = authorities.some((each) => certificate.checkIssued(each) && certificate.verify(each.publicKey))
-  return isOurs ? { role: 'client', node, hasEnded: true } : undefined
+  return isIssuedBy(certificate, peers.credentials()) ? { role: 'client', node, hasEnded: true } : undefined
+}
+
+/** Whether the peer's certificate is from an authority that the credentials `before` trust, and the credentials `now` do not. */
+export function hasLostTrust(
+  certificate: X509Certificate | undefined,
+  before: TlsCredentials | undefined,
+  now: TlsCredentials | undefined,
+): boolean {
+  if (certificate === undefined || before?.options.ca?.toString() === now?.options.ca?.toString()) return false
+  return isIssuedBy(certificate, before) && !isIssuedBy(certificate, now)
+}
+
+function isIssuedBy(certificate: X509Certificate, credentials: TlsCredentials | undefined): boolean {
+  const authorities = [credentials?.options.ca ?? []].flat().map((pem) => new X509Certificate(pem))
+  return authorities.some((each) => certificate.checkIssued(each) && certificate.verify(each.publicKey))
 }
 
 /** The node in `<node>.client.<datacenter>.<domain>`. */

@@ -5,6 +5,14 @@
 import type { Index, Millis } from '../model.ts'
 import type { Result } from './command.ts'
 import { expectIndex, expectRecord, expectText, expectUuid, type Fields, malformedField } from './command-validation.ts'
+import {
+  applyRotation,
+  type LostServer,
+  type RecordedHost,
+  type Rotation,
+  type RotationCommand,
+  rotationShapes,
+} from './secret-rotation.ts'
 
 /**
  * Every agent follows the stage of the cluster, and the leader begins the next one when all agents have arrived at the
@@ -19,7 +27,7 @@ import { expectIndex, expectRecord, expectText, expectUuid, type Fields, malform
 export const securityStages = { certificates: 1, outgoing: 2, incoming: 3, tokens: 4, deny: 5 } as const
 export type SecurityStage = (typeof securityStages)[keyof typeof securityStages]
 
-interface ClusterAuthority {
+export interface ClusterAuthority {
   /** The authority's certificate in PEM format. */
   certificate: string
   /** The authority's private key. Only servers have it. */
@@ -33,6 +41,11 @@ export interface ClusterSecurity {
   authority: ClusterAuthority
   /** The gossip key for agents that join while the pool has no keyring yet. Only servers have it. */
   gossipKey?: string
+  /** Absent until the first rotation. */
+  rotation?: Rotation
+  /** The servers that have recorded that they hold these secrets, and have not left. */
+  servers?: RecordedHost[]
+  lostServers?: LostServer[]
 }
 
 /** A token that lets hosts join the cluster. */
@@ -57,6 +70,7 @@ export type SecurityCommand =
   /** Takes one use; `value` is false if none is left. The server that got the request has checked the expiry. */
   | { type: 'security.useJoinToken'; id: string }
   | { type: 'security.removeJoinToken'; id: string }
+  | RotationCommand
 
 export interface SecurityState {
   changed: Index
@@ -99,6 +113,12 @@ export function applySecurity(state: SecurityState, index: Index, command: Secur
     }
     case 'security.removeJoinToken':
       return changedTo({ joinTokens: joinTokens.filter(({ id }) => id !== command.id) })
+    default: {
+      if (security === undefined) return [state, { error: 'this cluster has no certificate authority yet' }]
+      const changed = applyRotation(security, command)
+      if (changed === security) return [state, { value: false }]
+      return changedTo({ security: changed, joinTokens: command.type === 'security.beginRotation' ? [] : joinTokens })
+    }
   }
 }
 
@@ -128,4 +148,5 @@ export const securityShapes: Readonly<Record<SecurityCommand['type'], (command: 
   },
   'security.useJoinToken': (command) => expectUuid(command.id),
   'security.removeJoinToken': (command) => expectUuid(command.id),
+  ...rotationShapes,
 }

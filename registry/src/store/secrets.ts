@@ -7,14 +7,23 @@ import { type AclToken, type AclTokenDefinition, anonymousSecret } from '../acl/
 import { secretHash } from '../acl/secret-hash.ts'
 import type { Cipher } from '../io/io.ts'
 import type { PreparedQueryDefinition } from '../model.ts'
-import type { SecurityState } from './cluster-security.ts'
+import type { ClusterSecurity, SecurityState } from './cluster-security.ts'
 import { beginsWith, type Command, commandBeginning, decodeCommand } from './command.ts'
+import type { NextSecrets } from './secret-rotation.ts'
 
 export type Sha256 = Cipher['sha256']
 
 /** The beginnings of commands that can have secrets. All other commands are passed on undecoded. */
 const beginnings = (
-  ['acl.bootstrap', 'acl.token.set', 'query.set', 'replacement.add', 'security.begin', 'security.addJoinToken'] as const
+  [
+    'acl.bootstrap',
+    'acl.token.set',
+    'query.set',
+    'replacement.add',
+    'security.begin',
+    'security.addJoinToken',
+    'security.beginRotation',
+  ] as const
 ).map(commandBeginning)
 
 /** Whether a command of the log is of a type that can have secrets. */
@@ -40,6 +49,8 @@ function withoutSecrets<Given extends Command>(command: Given, sha256: Sha256): 
       return { ...command, security: securityWithoutSecrets(command.security) }
     case 'security.addJoinToken':
       return { ...command, joinToken: { ...command.joinToken, hash: '' } }
+    case 'security.beginRotation':
+      return { ...command, next: withoutKeys(command.next) }
     default:
       return command
   }
@@ -63,7 +74,16 @@ export function stateWithoutSecrets({ changed, security, joinTokens }: SecurityS
   }
 }
 
-function securityWithoutSecrets(security: SecurityState['security'] & {}): SecurityState['security'] & {} {
-  const { stage, target, authority } = security
-  return { stage, target, authority: { certificate: authority.certificate } }
+function securityWithoutSecrets(security: ClusterSecurity): ClusterSecurity {
+  const { stage, target, rotation, servers, lostServers } = security
+  return {
+    stage,
+    target,
+    ...withoutKeys(security),
+    ...(rotation && { rotation: { ...rotation, ...(rotation.next && { next: withoutKeys(rotation.next) }) } }),
+    ...(servers && { servers }),
+    ...(lostServers && { lostServers }),
+  }
 }
+
+const withoutKeys = ({ authority }: NextSecrets): NextSecrets => ({ authority: { certificate: authority.certificate } })

@@ -602,6 +602,10 @@ export class Store implements StoreView {
       case 'security.addJoinToken':
       case 'security.useJoinToken':
       case 'security.removeJoinToken':
+      case 'security.beginRotation':
+      case 'security.advanceRotation':
+      case 'security.addServer':
+      case 'security.removeHost':
         return this.#secure(index, command)
       default:
         return this.#acls.apply(index, command)

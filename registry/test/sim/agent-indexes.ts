@@ -83,6 +83,10 @@ function questionsOf(view: StoreView, command: Command): Question[] {
     case 'security.addJoinToken':
     case 'security.useJoinToken':
     case 'security.removeJoinToken':
+    case 'security.beginRotation':
+    case 'security.advanceRotation':
+    case 'security.addServer':
+    case 'security.removeHost':
     case 'naming.set':
     case 'naming.use':
     case 'notices.set':

@@ -46,7 +46,7 @@ export function authorizedApi(agent: AgentApi, access: TokenAccess): AgentApi {
     },
     view,
     acl,
-    security: restrictedSecurity(agent.security, expect),
+    security: restrictedSecurity(agent.security, rows, expect),
     write: restrictedWrite(agent, view, access),
     local: restrictedLocal(agent.local, identity.name, access),
     keys: {
@@ -316,9 +316,31 @@ function restrictedOperator(
   }
 }
 
-function restrictedSecurity(security: SecurityApi, expect: (resource: Resource, access: Access) => void): SecurityApi {
+function restrictedSecurity(
+  security: SecurityApi,
+  rows: RowAccess,
+  expect: (resource: Resource, access: Access) => void,
+): SecurityApi {
   return {
     status: () => security.status(),
+    rotation: {
+      async status() {
+        const status = await security.rotation.status()
+        return {
+          ...status,
+          Waiting: status.Waiting.filter(({ Node }) => rows.may('node', Node)),
+          LostHosts: status.LostHosts.filter((name) => rows.may('node', name)),
+        }
+      },
+      async begin() {
+        expect('acl', 'write')
+        return security.rotation.begin()
+      },
+      async retire() {
+        expect('acl', 'write')
+        return security.rotation.retire()
+      },
+    },
     onRequestWithoutToken: (...client) => security.onRequestWithoutToken(...client),
     async protect(target) {
       expect('acl', 'write')

@@ -84,6 +84,10 @@ export function missingPermission(
     case 'security.addJoinToken':
     case 'security.useJoinToken':
     case 'security.removeJoinToken':
+    case 'security.beginRotation':
+    case 'security.advanceRotation':
+    case 'security.addServer':
+    case 'security.removeHost':
     case 'network.host.admit':
       return first(need('acl', 'write'))
     case 'acl.token.delete':

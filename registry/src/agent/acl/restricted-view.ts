@@ -91,7 +91,17 @@ export class RestrictedView implements StoreView {
   }
 
   get security(): SecurityState {
-    return this.#view.security
+    const state = this.#view.security
+    if (state.security === undefined) return state
+    const { rotation, servers = [], lostServers = [] } = state.security
+    const isReadable = ({ name }: { name: string }): boolean => this.#rows.may('node', name)
+    const security = {
+      ...state.security,
+      ...(rotation && { rotation: { ...rotation, members: rotation.members.filter(isReadable) } }),
+      servers: servers.filter(isReadable),
+      lostServers: lostServers.filter(isReadable),
+    }
+    return { ...state, security }
   }
 
   get naming(): Naming {

@@ -51,6 +51,22 @@ export async function openKeyrings(io: Io, { server, encrypt }: Pick<AgentOption
   return { lan, wan }
 }
 
+export async function hasWanKeyring(io: Io): Promise<boolean> {
+  return (await load(io, files.wan)) !== undefined
+}
+
+/** Gives each existing keyring exactly these keys, the primary first. Can be repeated after an interruption. */
+export async function replaceKeys({ lan, wan }: Keyrings, keys: readonly string[]): Promise<void> {
+  const [primary] = keys
+  for (const stored of [lan, wan]) {
+    if (stored === undefined || primary === undefined) continue
+    const present = stored.keyring.texts
+    for (const key of keys) if (!present.includes(key)) await stored.change('install', key)
+    if (present[0] !== primary) await stored.change('use', primary)
+    for (const key of present) if (!keys.includes(key)) await stored.change('remove', key)
+  }
+}
+
 class KeyringFile implements StoredKeyring {
   readonly keyring: Keyring
   readonly #io: Io

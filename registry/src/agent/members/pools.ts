@@ -24,6 +24,7 @@ import { GossipEncryption } from '../encryption/gossip-encryption.ts'
 import type { Keyrings } from '../encryption/keyring-file.ts'
 import { formatRefusal, levelTags } from '../format-versions/agent-formats.ts'
 import type { Replication } from '../rpc/replication.ts'
+import { rotationRefusal, rotationTag } from '../security/rotation-steps.ts'
 import { type ServerMember, serverOf } from '../servers/bootstrap.ts'
 import { JoinAttempts } from '../servers/join-attempts.ts'
 import type { KnownHost, NodeFile } from '../storage/node-file.ts'
@@ -41,7 +42,7 @@ interface PoolsOptions {
   nodeFile: NodeFile
   keyrings: Keyrings
   agent: AgentOptions
-  store: Pick<StoreView, 'level' | 'networkPeers'>
+  store: Pick<StoreView, 'level' | 'networkPeers' | 'security'>
   replication: Pick<Replication, 'cluster' | 'leader' | 'peers'>
   /** Asks the process to restart. */
   restart(): void
@@ -363,7 +364,9 @@ export class Pools {
   #lanRefusal(name: NodeName, tags: Member['tags']): string | undefined {
     const { io, agent, store } = this.#options
     const reason =
-      joinRefusal('lan', agent.datacenter, name, tags) ?? formatRefusal(name, tags, store.level, agent.build)
+      joinRefusal('lan', agent.datacenter, name, tags) ??
+      formatRefusal(name, tags, store.level, agent.build) ??
+      rotationRefusal(name, tags, store.security.security?.rotation)
     const isKnown = reason !== undefined && this.lan.gossip.get(name)?.tags.id === tags.id
     if (isKnown) this.#refused.set(name, { reason, at: io.clock.now() })
     return reason
@@ -383,6 +386,7 @@ export class Pools {
       this.#options.agent
     const { id } = this.#options.nodeFile
     const cluster = pool === 'wan' ? clusterTag(this.#options.replication.cluster) : undefined
+    const step = pool === 'lan' ? this.#options.agent.protection?.identity?.rotationStep : undefined
     const common = {
       acls: acl?.enabled === true ? '1' : '0',
       dc: datacenter,
@@ -392,6 +396,7 @@ export class Pools {
       vsn_min: '2',
       vsn_max: '3',
       ...levelTags(build, formatMax ?? newestFormat),
+      ...(step && { [rotationTag]: String(step) }),
     }
     const { advertiseReconnectTimeout: timeout } = this.#options.agent
     if (!server) return { ...common, role: 'node', segment: '', ...(timeout && { rc_tm: formatDuration(timeout) }) }

@@ -7,13 +7,18 @@ import type { Disk } from '../../io/io.ts'
 import type { TlsIdentity } from '../../io/tls-settings.ts'
 import { type SecurityStage, securityStages } from '../../store/cluster-security.ts'
 import { loadWithSecret, saveJson } from '../storage/json-file.ts'
+import type { RotationStep } from './rotation-steps.ts'
 
 export interface HostIdentity {
   stage: SecurityStage
   tls: TlsIdentity
   /** Secret of the token with which the agent writes its node and services to the catalog; '' until it has one. */
   agentToken: string
+  /** How far the host has followed the rotations of the cluster's secrets; absent before the first one. */
+  rotationStep?: RotationStep | undefined
 }
+
+type StoredIdentity = Pick<HostIdentity, 'stage' | 'rotationStep'> & Omit<TlsIdentity, 'key'>
 
 const file = 'security/identity.json'
 
@@ -21,14 +26,14 @@ const file = 'security/identity.json'
 export async function loadIdentity(disk: Pick<Disk, 'read'>): Promise<HostIdentity | undefined> {
   const { document, secret } = await loadWithSecret(disk, file)
   if (document === undefined) return undefined
-  const { stage, authorities, certificate } = document as { stage: SecurityStage } & Omit<TlsIdentity, 'key'>
+  const { stage, authorities, certificate, rotationStep } = document as StoredIdentity
   const { key, agentToken } = JSON.parse(secret) as { key: string; agentToken: string }
-  return { stage, tls: { authorities, certificate, key }, agentToken }
+  return { stage, tls: { authorities, certificate, key }, agentToken, ...(rotationStep && { rotationStep }) }
 }
 
-export function saveIdentity(disk: Disk, { stage, tls, agentToken }: HostIdentity): Promise<void> {
+export function saveIdentity(disk: Disk, { stage, tls, agentToken, rotationStep }: HostIdentity): Promise<void> {
   const { key, ...open } = tls
-  return saveJson(disk, file, { stage, ...open }, JSON.stringify({ key, agentToken }))
+  return saveJson(disk, file, { stage, ...open, rotationStep }, JSON.stringify({ key, agentToken }))
 }
 
 /** The TLS configuration of an agent's connections. */

@@ -2,6 +2,7 @@
 import type { NodeName } from '../../model.ts'
 import type { SecurityStage } from '../../store/cluster-security.ts'
 import type { HostTokens } from './host-tokens.ts'
+import type { RotationStep } from './rotation-steps.ts'
 
 /** Sent between agents: field names must stay. */
 export interface IdentityRequest {
@@ -12,6 +13,8 @@ export interface IdentityRequest {
   addresses: string[]
   /** The host has no tokens yet, or lost ones. */
   withTokens: boolean
+  /** The step of the host's present identity. The host also gets tokens if a rotation has replaced them since. */
+  rotationStep?: RotationStep
 }
 
 /** A non-server host's request to replace its expired certificate. Sent between agents: field names must stay. */
@@ -23,10 +26,13 @@ export interface SuccessorRequest extends Pick<IdentityRequest, 'publicKey' | 'a
 /** Sent between agents: field names must stay. */
 export interface IdentityGrant {
   stage: SecurityStage
+  /** The certificates of the trusted CAs: two during a rotation. */
   authority: string
   certificate: string
   /** The gossip keys, the primary one first. */
   gossipKeys: string[]
-  /** The host's tokens; empty unless they were requested. */
+  /** The host's tokens; empty unless it needs new ones. */
   tokens: HostTokens
+  /** The step that the host reaches with this grant; absent before the first rotation. */
+  rotationStep?: RotationStep | undefined
 }

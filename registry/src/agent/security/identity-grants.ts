@@ -6,11 +6,13 @@ import { Refused } from '../../errors.ts'
 import type { Io } from '../../io/io.ts'
 import type { NodeName } from '../../model.ts'
 import type { Command } from '../../store/command.ts'
+import type { Rotation } from '../../store/secret-rotation.ts'
 import type { StoreView } from '../../store/view.ts'
 import type { Keyrings } from '../encryption/keyring-file.ts'
 import type { Forward } from '../rpc/forward.ts'
 import { type HostTokenPolicy, type HostTokens, hostTokenDescription, hostTokenPolicies } from './host-tokens.ts'
 import type { IdentityGrant, IdentityRequest } from './identity-grant.ts'
+import { desiredGossipKeys, replacesTokens, rotationStep, trustedAuthorities } from './rotation-steps.ts'
 
 /** How certificates are made; the process has it, a simulation has none. */
 export interface CertificateMaker {
@@ -19,7 +21,7 @@ export interface CertificateMaker {
   /** The public part, in PEM format. */
   publicKey(key: string): string
   issue(authority: CertificateAuthority, request: CertificateRequest): Promise<string>
-  newAuthority(): Promise<CertificateAuthority>
+  newAuthority(commonName?: string): Promise<CertificateAuthority>
   /** The SHA-256 of the certificate, in hex. */
   fingerprint(certificate: string): string
   /** The validity is in milliseconds since 1970. */
@@ -64,10 +66,14 @@ export class IdentityGrants {
     const { view, keyrings } = this.#options
     const { security } = view.security
     if (security === undefined) throw new Refused('this cluster has no CA; run "registry secure" first')
+    const { stage, rotation } = security
+    const step = rotationStep(rotation)
+    const gossipKeys = desiredGossipKeys(security, keyrings.lan?.keyring.texts ?? [security.gossipKey ?? ''])
     const certificate = await this.certificateFor(request)
-    const tokens = request.withTokens ? await this.#hostTokens(request.node) : {}
-    const gossipKeys = keyrings.lan?.keyring.texts ?? [security.gossipKey ?? '']
-    return { stage: security.stage, authority: security.authority.certificate, certificate, gossipKeys, tokens }
+    const withTokens = request.withTokens || replacesTokens(request.rotationStep ?? 0, step)
+    const tokens = withTokens ? await this.#hostTokens(request.node, rotation) : {}
+    const authority = trustedAuthorities(security).join('')
+    return { stage, authority, certificate, gossipKeys, tokens, ...(step > 0 && { rotationStep: step }) }
   }
 
   /** Issues a certificate. Works on any server: all of them have the authority's key. */
@@ -94,20 +100,25 @@ export class IdentityGrants {
    * Creates new tokens each time, since secrets are not shown again, and deletes the host's former ones. The writes share their
    * commits: one by one, on a slow disk, they would outlast a forwarded request.
    */
-  async #hostTokens(node: NodeName): Promise<HostTokens> {
+  async #hostTokens(node: NodeName, rotation: Rotation | undefined): Promise<HostTokens> {
     // A new leader may not have applied the tokens that its predecessor made for the same request.
     await this.#options.forward.waitUntilFresh(false)
-    const secrets = hostTokenPolicies.map(async (policy) => [policy.name, await this.#hostToken(node, policy)] as const)
+    const secrets = hostTokenPolicies.map(
+      async (policy) => [policy.name, await this.#hostToken(node, policy, rotation)] as const,
+    )
     return Object.fromEntries(await Promise.all(secrets))
   }
 
-  async #hostToken(node: NodeName, policy: HostTokenPolicy): Promise<string> {
+  async #hostToken(node: NodeName, policy: HostTokenPolicy, rotation: Rotation | undefined): Promise<string> {
     const { io, view, datacenter } = this.#options
     const description = hostTokenDescription(policy.name, node)
     const policyId = await this.#policyId(policy)
+    const tokensSince = rotation?.tokensSince ?? 0
+    // The host's programs use the tokens from before a rotation until the rotation retires them.
     const former = view.acl
       .tokens()
       .filter((token) => token.description === description && token.policies.includes(policyId))
+      .filter(({ created }) => created >= tokensSince)
     const secret = newSecret(io.cipher.randomBytes)
     await this.#write({
       type: 'acl.token.set',
@@ -122,7 +133,7 @@ export class IdentityGrants {
         serviceIdentities: [],
         nodeIdentities: policy.name === 'agent' ? [{ node, datacenter }] : [],
         local: false,
-        created: Math.round(io.clock.wall()),
+        created: Math.max(Math.round(io.clock.wall()), tokensSince),
         expires: 0,
       },
     })

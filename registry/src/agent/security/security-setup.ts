@@ -10,7 +10,7 @@ import type { Io, PeerProof } from '../../io/io.ts'
 import { canonicalIp } from '../../lib/ip.ts'
 import { codeText } from '../../lib/message-codes.ts'
 import { Reconciler } from '../../lib/reconciler.ts'
-import { isLive, type Member, type Millis, type NodeName, serfHealthId } from '../../model.ts'
+import { isLive, type Member, type Millis, type NodeId, type NodeName, serfHealthId } from '../../model.ts'
 import {
   type ClusterSecurity,
   type SecurityCommand,
@@ -21,8 +21,16 @@ import { rowNamed } from '../../store/network/network-peers.ts'
 import type { NetworkPeerCommand } from '../../store/network/peer-commands.ts'
 import type { StoreView } from '../../store/view.ts'
 import type { AccessControl } from '../acl/access-control.ts'
-import type { Admission, AdmissionRequest, JoinTerms, SecurityApi, SecurityStatus } from '../agent-api.ts'
-import type { Keyrings } from '../encryption/keyring-file.ts'
+import type {
+  Admission,
+  AdmissionRequest,
+  FormatVersionsApi,
+  JoinTerms,
+  SecurityApi,
+  SecurityStatus,
+} from '../agent-api.ts'
+import type { Deadlines } from '../deadlines.ts'
+import { type Keyrings, replaceKeys } from '../encryption/keyring-file.ts'
 import { initialManagementToken } from '../leader/initial-management.ts'
 import type { Pools } from '../members/pools.ts'
 import { renewedHostPolicies } from '../migrations/host-policies.ts'
@@ -38,6 +46,9 @@ import { hostOf, hostTokenAccessors, removeHostTokens, saveHostTokens } from './
 import type { IdentityGrant, IdentityRequest, SuccessorRequest } from './identity-grant.ts'
 import { type CertificateMaker, certificateNames, IdentityGrants } from './identity-grants.ts'
 import { joinTokenText } from './join-token.ts'
+import { rotationStep, rotationTag, trustedAuthorities } from './rotation-steps.ts'
+import { type RaftServers, SecretHolders } from './secret-holders.ts'
+import { SecretRotation } from './secret-rotation.ts'
 import { type Arrival, StageProgress } from './stage-progress.ts'
 import { TokenlessClients } from './tokenless-clients.ts'
 
@@ -63,6 +74,11 @@ export interface AgentParts {
   pools: Pools
   keyrings: Keyrings
   acl: AccessControl
+  deadlines: Deadlines
+  levels: FormatVersionsApi
+  nodeId: NodeId
+  /** Undefined on a client agent. */
+  replica: RaftServers | undefined
 }
 
 interface ClusterSecuritySetupOptions extends ClusterSecurityParts, AgentParts {
@@ -87,6 +103,8 @@ const successorTimeout: Millis = 10_000
 export class ClusterSecuritySetup implements SecurityApi {
   readonly #options: ClusterSecuritySetupOptions
   readonly #grants: IdentityGrants
+  readonly #holders: SecretHolders
+  readonly rotation: SecretRotation
   readonly #progress = new StageProgress()
   readonly #tokenless = new TokenlessClients()
   readonly #reconciler: Reconciler
@@ -109,6 +127,9 @@ export class ClusterSecuritySetup implements SecurityApi {
     this.#identity = options.identity
     this.#founding = options.founding
     this.#grants = new IdentityGrants({ ...options, view: options.store })
+    const write = (command: SetupCommand) => this.#write(command)
+    this.#holders = new SecretHolders({ ...options, self: { id: options.nodeId, name: options.node }, write })
+    this.rotation = new SecretRotation({ ...options, holders: this.#holders, write })
     const { io, rpc, store, identity, acl } = options
     // Until it hears from the cluster, this agent is as strict as before the restart.
     if (identity !== undefined) {
@@ -139,6 +160,10 @@ export class ClusterSecuritySetup implements SecurityApi {
       this.#expectHost(proof, 'server')
       const { command } = parseFields<{ command: object }>(body, { command: 'object' })
       return this.#proposeSecurity(command as SetupCommand)
+    })
+    rpc.register('rotate', (_, proof) => {
+      this.#expectHost(proof, 'server')
+      return this.rotation.beginAsLeader()
     })
     rpc.register('arrived', (body) => {
       parseFields<Arrival>(body, { node: 'string', stage: 'number' })
@@ -186,12 +211,12 @@ export class ClusterSecuritySetup implements SecurityApi {
   #status(): SecurityStatus {
     const { security } = this.#options.store.security
     if (security === undefined) return { stage: 0, target: 0, obstacles: [], authority: '', tokenless: [] }
-    const { stage, target, authority } = security
+    const { stage, target } = security
     return {
       stage,
       target,
       obstacles: this.#progress.obstacles(security, this.#members()),
-      authority: authority.certificate,
+      authority: trustedAuthorities(security).join(''),
       tokenless: this.#progress.tokenless(),
     }
   }
@@ -223,14 +248,16 @@ export class ClusterSecuritySetup implements SecurityApi {
   }
 
   async addJoinToken({ role, expires, uses }: JoinTerms): Promise<string> {
-    const { store, io, certificates } = this.#options
-    const { security } = store.security
-    if (security === undefined)
+    const { store, io, certificates, forward } = this.#options
+    if (store.security.security === undefined)
       throw new Refused('this cluster is not secured, so it does not use join tokens; run "registry secure" first')
     const secret = Buffer.from(io.cipher.randomBytes(18)).toString('base64url')
     const joinToken = { id: io.random.uuid(), hash: io.cipher.sha256(secret), role, expires: Math.round(expires), uses }
     await this.#write({ type: 'security.addJoinToken', joinToken })
-    return joinTokenText({ role, secret, fingerprint: certificates.fingerprint(security.authority.certificate) })
+    // This server may not know of a rotation yet.
+    await forward.waitUntilFresh(false)
+    const fingerprints = trustedAuthorities(store.security.security).map((each) => certificates.fingerprint(each))
+    return joinTokenText({ role, secret, fingerprints })
   }
 
   async admit({ secret, node, publicKey, addresses, tunnel }: AdmissionRequest): Promise<Admission> {
@@ -299,6 +326,11 @@ export class ClusterSecuritySetup implements SecurityApi {
     return { type: 'network.host.admit', name, host, joinToken }
   }
 
+  /** Tells the cluster that this host leaves by itself. */
+  announceLeave(): Promise<void> {
+    return this.#holders.recordOwnLeave()
+  }
+
   async removeOwnTokens(): Promise<void> {
     const { store, forward, acl, io, node } = this.#options
     this.#isLeaving = true
@@ -349,6 +381,8 @@ export class ClusterSecuritySetup implements SecurityApi {
       await forward.proposeOwn({ type: 'acl.policy.set', policy, create: false })
       io.log('info', 'security', "updated a built-in host policy to this release's rules", { policy: policy.name })
     }
+    await this.#holders.recordRemovals()
+    await this.rotation.lead()
     const { security } = store.security
     const next = security && this.#progress.next(security, this.#members())
     if (next === undefined) return
@@ -387,6 +421,7 @@ export class ClusterSecuritySetup implements SecurityApi {
     if (security === undefined) return
     await this.#renewIdentity(security)
     if (this.#applied < security.stage) await this.#apply(security)
+    await this.#holders.recordSelf()
     const { stage, target } = security
     const reported = `${stage} in ${replication.term}`
     const isSettled = stage >= target && stage !== securityStages.tokens
@@ -439,15 +474,16 @@ export class ClusterSecuritySetup implements SecurityApi {
   }
 
   async #useIdentity(identity: HostIdentity): Promise<void> {
-    const { io, acl } = this.#options
+    const { io, acl, pools } = this.#options
     await saveIdentity(io.disk, identity)
     this.#identity = identity
     acl.tokens.useHostToken(identity.agentToken)
     this.#options.useTls(clusterTls(identity))
+    pools.lan.setTag(rotationTag, identity.rotationStep?.toString())
     io.log('info', 'security', "this host received a new certificate from the cluster's CA")
   }
 
-  /** Fetches a certificate or tokens where this host has no valid ones. */
+  /** Fetches a certificate or tokens where this host has no valid ones, and the secrets of each step of a rotation. */
   async #renewIdentity(security: ClusterSecurity): Promise<void> {
     const { io, certificates, node, server, addresses, forward } = this.#options
     const known = this.#identity
@@ -463,28 +499,49 @@ export class ClusterSecuritySetup implements SecurityApi {
       publicKey: certificates.publicKey(key),
       addresses,
       withTokens,
+      rotationStep: known?.rotationStep ?? 0,
     }
-    const grant: Pick<IdentityGrant, 'certificate' | 'tokens'> & Partial<IdentityGrant> = isAlone
-      ? { certificate: await this.#grants.certificateFor(request), tokens: {} }
-      : ((await forward.requestLeader('identity', request, () => this.#grants.grant(request))) as IdentityGrant)
-    const identity: HostIdentity = {
-      stage: known?.stage ?? securityStages.certificates,
-      tls: { authorities: security.authority.certificate, certificate: grant.certificate, key },
-      agentToken: grant.tokens.agent ?? known?.agentToken ?? '',
+    if (isAlone) {
+      const certificate = await this.#grants.certificateFor(request)
+      return this.#useIdentity({ ...known, tls: { ...known.tls, certificate, key } })
     }
-    await saveHostTokens(io.disk, grant.tokens)
-    await this.#useIdentity(identity)
-    this.#gossipKey = grant.gossipKeys?.[0] ?? this.#gossipKey
+    const grant = await forward.requestLeader('identity', request, () => this.#grants.grant(request))
+    await this.#useGrant(grant as IdentityGrant, key)
   }
 
-  /** Whether the certificate is from this authority, not half expired, and for this host's current name and addresses. */
-  #isCurrent({ tls }: HostIdentity, { authority }: ClusterSecurity): boolean {
+  /** The identity is saved last, so its step says that the host has all the secrets of that step. */
+  async #useGrant(grant: IdentityGrant, key: string): Promise<void> {
+    const { io, forward, keyrings } = this.#options
+    const known = this.#identity
+    const steps = (grant.rotationStep ?? 0) - (known?.rotationStep ?? 0)
+    if (steps < 0) throw new Refused("the leader has not caught up with the rotation of the cluster's secrets")
+    if (steps > 0) {
+      // DNS would fail if the agent used a token that its own state does not have yet.
+      await forward.waitUntilFresh(false)
+      await replaceKeys(keyrings, grant.gossipKeys)
+    }
+    await saveHostTokens(io.disk, grant.tokens)
+    await this.#useIdentity({
+      stage: known?.stage ?? securityStages.certificates,
+      tls: { authorities: grant.authority, certificate: grant.certificate, key },
+      agentToken: grant.tokens.agent ?? known?.agentToken ?? '',
+      rotationStep: grant.rotationStep,
+    })
+    this.#gossipKey = grant.gossipKeys[0] ?? this.#gossipKey
+  }
+
+  /** Whether the identity has the cluster's authorities, is not half expired, and is for this host's current name and addresses. */
+  #isCurrent({ tls, rotationStep: ownStep = 0 }: HostIdentity, security: ClusterSecurity): boolean {
     const { io, certificates, node, server, addresses, datacenter, domain } = this.#options
     const { from, until, names, addresses: certified } = certificates.facts(tls.certificate)
     const known = new Set([...names, ...certified.map((address) => canonicalIp(address) ?? address)])
     const wanted = certificateNames({ node, role: server ? 'server' : 'client', datacenter, domain })
+    const step = rotationStep(security.rotation)
+    // After a start the state may be behind what this host has reached already.
+    const hasAuthorities =
+      ownStep > step || (ownStep === step && tls.authorities === trustedAuthorities(security).join(''))
     return (
-      tls.authorities === authority.certificate &&
+      hasAuthorities &&
       io.clock.wall() < (from + until) / 2 &&
       // If the clock was set back, no peer would accept the certificate.
       io.clock.wall() >= from &&
@@ -557,6 +614,7 @@ function identityRequest(body: unknown): IdentityRequest {
     addresses: 'object',
     withTokens: 'boolean',
   })
+  if (!Number.isSafeInteger(request.rotationStep ?? 0)) throw new BadRequest('expected the rotation step as a number')
   if (request.role !== 'server' && request.role !== 'client') throw new Refused('the role must be server or client')
   return request
 }

@@ -1,4 +1,5 @@
 /** `secure join`: gets a certificate, the gossip keys and tokens for a host before its agent starts. */
+import { X509Certificate } from 'node:crypto'
 import { firstPeersFile, saveFirstPeers } from '../../agent/security/first-peers.ts'
 import { loadIdentity } from '../../agent/security/host-identity.ts'
 import { parseJoinToken } from '../../agent/security/join-token.ts'
@@ -9,6 +10,7 @@ import {
   type TunnelHostRequest,
   tunnelAddressOf,
 } from '../../api/network-peers.ts'
+import { certificatesIn } from '../../certificates/pem.ts'
 import { certificateMaker } from '../../daemon/certificate-maker.ts'
 import { Refused } from '../../errors.ts'
 import { type FlagValues, stringFlag } from '../../formats/typed-flags.ts'
@@ -36,7 +38,8 @@ input. The token is sent only after the server has proved that it belongs to the
 
     $ registry secure join -data-dir=/var/lib/rollcall 10.0.0.1 @token
 
-You can also use this command to rejoin a host whose certificate expired while the host was down.
+You can also use this command to rejoin a host whose certificate expired while the host was down, or that has missed a
+rotation of the cluster's secrets.
 
 scripts/join.sh --tunnel uses the -tunnel options. The cluster then assigns a subnet to this host, and the command
 saves the hosts of the private network as ${firstPeersFile} in the data directory.`,
@@ -51,16 +54,29 @@ saves the hosts of the private network as ${firstPeersFile} in the data director
     }
     const { dataDir, node } = hostOf(flags)
     const tunnel = tunnelOf(node, flags)
-    const { role, secret, fingerprint } = parseJoinToken(await textOrFile({ readBytes }, given))
+    const { role, secret, fingerprints } = parseJoinToken(await textOrFile({ readBytes }, given))
     return withDataDirectory(dataDir, async (io) => {
-      if (tunnel !== undefined) await expectSameCluster(io, fingerprint)
+      const expectAuthority = tunnel && ((shown: string) => expectSameCluster(io, shown))
       const key = certificateMaker.newKey()
       const publicKey = certificateMaker.publicKey(key)
-      const admission = await requestAdmission({ address, secret, fingerprint, node, publicKey, tunnel })
-      const { stage, authority, certificate, gossipKeys, tokens, network } = admission
+      const admission = await requestAdmission({
+        address,
+        secret,
+        fingerprints,
+        expectAuthority,
+        node,
+        publicKey,
+        tunnel,
+      })
+      const { stage, authority, certificate, gossipKeys, tokens, network, rotationStep } = admission
       if (network !== undefined) await saveFirstPeers(io.disk, network)
       await saveHostSecurity(io, {
-        identity: { stage, tls: { authorities: authority, certificate, key }, agentToken: tokens.agent ?? '' },
+        identity: {
+          stage,
+          tls: { authorities: authority, certificate, key },
+          agentToken: tokens.agent ?? '',
+          rotationStep,
+        },
         gossipKeys,
         tokens,
       })
@@ -74,12 +90,15 @@ saves the hosts of the private network as ${firstPeersFile} in the data director
 })
 
 /** Another cluster rejects a server with this data, and its keys would cut this host off from its current peers. @throws Refused */
-async function expectSameCluster(io: Io, fingerprint: string): Promise<void> {
+async function expectSameCluster(io: Io, authority: string): Promise<void> {
   // A join also replaces a damaged identity.
   const identity = await loadIdentity(io.disk).catch(() => undefined)
-  if (identity === undefined || certificateMaker.fingerprint(identity.tls.authorities) === fingerprint) return
+  if (identity === undefined) return
+  const shown = new X509Certificate(authority)
+  if (certificatesIn(identity.tls.authorities).some((known) => new X509Certificate(known).raw.equals(shown.raw))) return
   const { cluster } = await openNodeFile(io, undefined)
-  if (cluster === '') return
+  // The CA of a rotation names its cluster.
+  if (cluster === '' || shown.subject.includes(cluster)) return
   throw new Refused(
     `this host has the data of cluster ${cluster}, but the join token is from another cluster. Nothing was changed. ` +
       'If the new cluster replaces a lost VPS, see "Replace a lost VPS" in docs/guides/backup-and-recovery.md. ' +

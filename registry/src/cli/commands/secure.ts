@@ -8,12 +8,12 @@ import { count } from '../../lib/counts.ts'
 import type { Millis } from '../../model.ts'
 import { securityStages } from '../../store/cluster-security.ts'
 import { columns, defineCommand, type Invocation } from '../command.ts'
+import { patiently } from './shared/patiently.ts'
 import { rollcallOnly } from './shared/rollcall-only.ts'
 
 const pollInterval: Millis = 300
 /** After this time in one stage, say what it waits for: stages take a second or two. */
 const slowAfter: Millis = 5_000
-const timeout: Millis = 20_000
 
 export const secure = defineCommand({
   usage: 'secure [options]',
@@ -97,19 +97,6 @@ async function makeManagementToken({ client, out }: Invocation): Promise<boolean
   } catch (error) {
     if (error instanceof UnexpectedAnswer && error.text.includes('no longer allowed')) return false
     throw error
-  }
-}
-
-/** Retries while the error matches `passing`: busy hosts may lose their leader for a moment. */
-async function patiently<T>(ask: () => Promise<T>, passing = /No cluster leader/): Promise<T> {
-  const end = timing.now() + timeout
-  for (;;) {
-    try {
-      return await ask()
-    } catch (error) {
-      if (!(error instanceof UnexpectedAnswer) || !passing.test(error.text) || timing.now() > end) throw error
-      await timing.pause(pollInterval)
-    }
   }
 }
 

@@ -25,6 +25,7 @@ import { projectProblems } from './project-problems.ts'
 import { publicPortProblems } from './public-port-problems.ts'
 import { registrationProblems } from './registration-problems.ts'
 import { resourceProblems } from './resource-problems.ts'
+import { rotationProblems } from './rotation-problems.ts'
 import { ruleProblems } from './rule-problems.ts'
 import { serviceBackupProblems, unfinishedRestores } from './service-backup-problems.ts'
 import { siteProblems } from './site-problems.ts'
@@ -79,6 +80,7 @@ export function clusterProblems(state: ClusterState, times: ChangeTimes, now: nu
     ...nameProblems(state),
     ...buildProblems(state),
     ...openCluster(state),
+    ...rotationProblems(state.rotation),
     ...publicPortProblems(state),
     ...ruleProblems(state),
   ]

@@ -34,7 +34,7 @@ async function askHost(node: string, role: 'server' | 'client'): Promise<string>
     await requestAdmission({
       address: `127.0.0.1:${(host.address() as AddressInfo).port}`,
       secret: 'of the join token',
-      fingerprint: certificateMaker.fingerprint(authority.certificate),
+      fingerprints: [certificateMaker.fingerprint(authority.certificate)],
       node: 'new',
       publicKey: '',
     })

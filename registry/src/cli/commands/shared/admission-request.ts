@@ -15,8 +15,10 @@ interface AdmissionRequest {
   /** The server's address, with a port or without. */
   address: string
   secret: string
-  /** The fingerprint of the cluster's authority: SHA-256 in hex. */
-  fingerprint: string
+  /** The fingerprints of the cluster's authorities: SHA-256 in hex. */
+  fingerprints: readonly string[]
+  /** Gets the authority that the server has shown, and can throw to keep the secret from being sent. */
+  expectAuthority?: ((certificate: string) => Promise<void>) | undefined
   node: string
   publicKey: string
   tunnel?: TunnelHostRequest | undefined
@@ -30,7 +32,8 @@ const answerTimeout: Millis = 30_000
 export async function requestAdmission(request: AdmissionRequest): Promise<Admission> {
   const { host, port } = parseAddress(request.address, httpsPort)
   const where = `${host.includes(':') ? `[${host}]` : host}:${port}`
-  const authority = await shownAuthority(host, port, where, request.fingerprint)
+  const authority = await shownAuthority(host, port, where, request.fingerprints)
+  await request.expectAuthority?.(authority)
   const secureContext = createSecureContext({ ca: authority })
   const ask = transport({ tls: () => ({ secureContext, checkServerIdentity: expectServer }) })
   const { secret, node, publicKey, tunnel } = request
@@ -53,11 +56,17 @@ export async function requestAdmission(request: AdmissionRequest): Promise<Admis
     gossipKeys: answer.GossipKeys,
     tokens: answer.Tokens,
     network: answer.Network,
+    rotationStep: answer.RotationStep,
   }
 }
 
 /** Nothing is sent on this connection. */
-async function shownAuthority(host: string, port: number, where: string, fingerprint: string): Promise<string> {
+async function shownAuthority(
+  host: string,
+  port: number,
+  where: string,
+  fingerprints: readonly string[],
+): Promise<string> {
   const chain = await new Promise<string[]>((resolve, reject) => {
     const socket = connect({ host, port, rejectUnauthorized: false, timeout: connectTimeout })
     const fail = (reason: string) => {
@@ -74,11 +83,11 @@ async function shownAuthority(host: string, port: number, where: string, fingerp
     socket.once('timeout', () => fail('the connection timed out'))
     socket.on('error', (error) => fail(error.message))
   })
-  const authority = chain.find((certificate) => certificateFacts(certificate).fingerprint === fingerprint)
+  const authority = chain.find((certificate) => fingerprints.includes(certificateFacts(certificate).fingerprint))
   if (authority !== undefined) return authority
   const shown = certificateFacts(chain.at(-1) ?? '').fingerprint
   throw new Error(
-    `${where} does not belong to the cluster that issued this join token: its CA has the fingerprint ${shown}, but the token expects ${fingerprint}. The token was not sent`,
+    `${where} does not belong to the cluster that issued this join token: its CA has the fingerprint ${shown}, but the token expects ${fingerprints.join(' or ')}. The token was not sent. If the cluster's secrets were rotated since, create a new token`,
   )
 }
 

@@ -1,5 +1,5 @@
 /** The data directory of a host that is to be protected, before its first start. */
-import { type Keyrings, openKeyrings } from '../../../agent/encryption/keyring-file.ts'
+import { hasWanKeyring, openKeyrings, replaceKeys } from '../../../agent/encryption/keyring-file.ts'
 import { type HostIdentity, saveIdentity } from '../../../agent/security/host-identity.ts'
 import { type HostTokens, saveHostTokens } from '../../../agent/security/host-tokens.ts'
 import { hostSystem } from '../../../config/host-system.ts'
@@ -41,11 +41,9 @@ interface HostSecurity {
 
 /** The identity comes last: with it the agent takes part. */
 export async function saveHostSecurity(io: NodeIo, { identity, gossipKeys, tokens }: HostSecurity): Promise<void> {
-  const { lan }: Keyrings = await openKeyrings(io, { server: false, encrypt: { key: gossipKeys[0] } })
-  for (const key of gossipKeys) {
-    if (lan?.keyring.texts.includes(key) === false) await lan.change('install', key)
-  }
-  if (gossipKeys[0] !== undefined && lan?.keyring.texts[0] !== gossipKeys[0]) await lan?.change('use', gossipKeys[0])
+  // A host that joins again may have keys that the cluster has retired, and as a server also in its WAN keyring.
+  const server = await hasWanKeyring(io)
+  await replaceKeys(await openKeyrings(io, { server, encrypt: { key: gossipKeys[0] } }), gossipKeys)
   await saveHostTokens(io.disk, tokens)
   await saveIdentity(io.disk, identity)
 }

@@ -4,6 +4,7 @@
  */
 
 import { SecretAttempts } from '../../../acl/secret-attempts.ts'
+import type { RotationStatus } from '../../../api/plugin/rotation.ts'
 import type { JoinTokenRequest, SecurityShape } from '../../../api/shapes.ts'
 import { BadRequest, PermissionDenied, TooManyRequests } from '../../../errors.ts'
 import { formatDuration, parseDuration } from '../../../formats/duration.ts'
@@ -40,6 +41,25 @@ export const securityEndpoints: Endpoints = {
     permission: needs('acl', 'write'),
     ...atServer,
     answer: addJoinToken,
+  },
+  'GET /v1/rollcall/security/rotation': {
+    summary:
+      "Returns the phase of the rotation of the cluster's secrets, the hosts that it waits for, and the lost servers.",
+    permission: 'rows',
+    ...atServer,
+    answer: rotation,
+  },
+  'PUT /v1/rollcall/security/rotation': {
+    summary: "Begins a rotation of the CA, the gossip key and the hosts' tokens, unless one is running.",
+    permission: needs('acl', 'write'),
+    ...atServer,
+    answer: (call) => call.api.security.rotation.begin().then(() => rotation(call)),
+  },
+  'PUT /v1/rollcall/security/rotation/retire': {
+    summary: "Retires the old CA, gossip keys and hosts' tokens, after every host has switched to the new ones.",
+    permission: needs('acl', 'write'),
+    ...atServer,
+    answer: (call) => call.api.security.rotation.retire().then(() => rotation(call)),
   },
   'POST /v1/rollcall/security/join': {
     summary: "Exchanges a join token for the host's certificate, keys and ACL tokens.",
@@ -87,6 +107,10 @@ async function protect(call: EndpointCall): Promise<HttpResponse<SecurityShape>>
   return status(call)
 }
 
+async function rotation(call: EndpointCall): Promise<HttpResponse<RotationStatus>> {
+  return json(call, await call.api.security.rotation.status())
+}
+
 async function addJoinToken(call: EndpointCall): Promise<HttpResponse> {
   const fields = await fieldsOf<keyof JoinTokenRequest>(call)
   const role = fields.text('Role') || 'server'
@@ -131,6 +155,7 @@ async function join(call: EndpointCall, isTunnel: boolean): Promise<HttpResponse
     Certificate: admission.certificate,
     GossipKeys: admission.gossipKeys,
     Tokens: admission.tokens,
+    ...(admission.rotationStep && { RotationStep: admission.rotationStep }),
     Peers: call.api.peers(),
     ...(admission.network && { Network: admission.network }),
   })
