@@ -25,6 +25,7 @@ import { print } from '../print.ts'
 import { dnsRelay } from './dns-relay.ts'
 import { FailedContainers } from './failed-containers.ts'
 import { HostNameservers } from './host-nameservers.ts'
+import { oldImages } from './old-images.ts'
 import { connectionWay, PacketForwarding } from './packet-forwarding.ts'
 import { publicApi, publicPorts } from './public-ports.ts'
 import { reportToAgent, sendToAgent } from './report-to-agent.ts'
@@ -71,6 +72,7 @@ function watchHost(containers: FailedContainers | undefined): void {
       ...(AGENT_URL === '' ? [] : await forwarding.faults()),
       ...publicApi(HTTP_BIND, hostAddresses(), AGENT_URL === '' ? 'host' : 'bridge'),
       ...(await findPublicPorts(containers)),
+      ...(containers ? await oldImages((path) => containers.read(path), Date.now()).catch(() => []) : []),
     ],
     report: (notices) => reportToAgent(AGENT_URL || HOST_AGENT_URL, process.env, notices),
     wall: Date.now,

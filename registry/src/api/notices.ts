@@ -28,6 +28,10 @@ export const missingKeysKind = 'missing-login-keys'
 export const publicApiKind = 'public-api'
 /** The starter reports a guarded port without consent, with `container`, `project`, `hostPort`, `containerPort`, `protocol`, `network` and `reach`. */
 export const publicPortKinds = { database: 'public-database', site: 'public-site', relay: 'public-relay' } as const
+/** The starter reports an image without security updates for more than `imageAgeDaysMax`. The fact `date` is the day of the last update. */
+export const oldImageKind = 'old-image'
+export const oldImageSubjects = { rollcall: 'rollcall', traefik: 'traefik' } as const
+export const imageAgeDaysMax = 90
 
 export const noticesMax = 50
 export const noticeFactsMax = 10
