@@ -22,7 +22,7 @@ the label rollcall.publish is refused with the cause and the remedy:
       - services.server.deploy.labels.rollcall.publish is not supported. Move the label to the labels of the service.
 the label rollcall.publish in a cluster is advised for the ports that do not follow a takeover:
   - - 'Warning: git publishes port 1883 of its host, and no address follows a takeover. Serve a website through Traefik instead. For another protocol, give git the label rollcall.publish: "222/tcp, 1883/tcp", whose ports answer on every host.'
-    - "Warning: clients that reach 222/tcp through another host appear to git with a private address in 10.210.0.0/15. Make sure that git neither trusts nor bans clients by their address: a mail server or a DNS resolver that serves private networks would then serve everybody."
+    - "Warning: clients that reach 222/tcp through another host or over IPv6 appear to git with a private address. Make sure that git neither trusts nor bans clients by their address: a mail server or a DNS resolver that serves private networks would then serve everybody."
 the label rollcall.publish in a cluster reserves its ports on every host, also while the container is stopped:
   - |-
     Cannot place web: forge-git-1 publishes port 222/tcp on every host.

@@ -45,10 +45,10 @@ a port on a public address of a site is refused only if Traefik reaches the cont
           ports: !override ["0.0.0.0:8080:80", "222:22"]
 a port on a public address of a mail server follows its service only with the label, also between private hosts:
   - - |-
-      mail would publish the mail port 25 on every host. Clients that connect through another host appear with a private address in 10.210.0.0/15, so a server that trusts private networks serves everybody. Change mail in the Compose file or in an override file.
+      mail would publish the mail port 25 on every host. Clients that connect through another host or over IPv6 appear with a private address, so a server that trusts private networks serves everybody. Change mail in the Compose file or in an override file.
         To answer only on the container's host, where clients keep their addresses:
           labels: { rollcall.publish: "993/tcp" }
-        If the server does not trust 10.210.0.0/15:
+        If the server trusts no private address:
           labels: { rollcall.public: "25/tcp" }
 a port on a public address in an emergency is withheld by a rollback, and refused by the next up:
   - - 'Warning: db would newly publish the database port 5432 on a public address, so the port answers only at 127.0.0.1 of host1. "docker rollcall plan" prints the lines that allow the port.'

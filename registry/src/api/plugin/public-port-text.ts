@@ -21,7 +21,7 @@ export const publicPortTitle = (container: string, host: string, port: Described
 
 export function dangerText({ kind, usesHostNetwork }: DescribedPort): string {
   if (kind === 'relay')
-    return 'Clients that connect through another host appear with a private address in 10.210.0.0/15, so a server that trusts private networks serves everybody.'
+    return 'Clients that connect through another host or over IPv6 appear with a private address, so a server that trusts private networks serves everybody.'
   if (usesHostNetwork) return 'Unless a firewall blocks the port, anyone on the internet can connect.'
   const danger = kind === 'site' ? "bypass Traefik's HTTPS and passwords" : 'connect'
   return `Unless your provider's firewall blocks the port, anyone on the internet can ${danger}: Docker's published ports bypass ufw.`

@@ -110,7 +110,7 @@ export function newPortWarnings(
       (port) => !own.some(({ container }) => isFollowing(container.Labels, port)),
     )
     if (added.length === 0) return []
-    const addresses = `clients that reach ${listOf(added.map(portText))} through another host appear to ${name} with a private address in 10.210.0.0/15. Make sure that ${name} neither trusts nor bans clients by their address: a mail server or a DNS resolver that serves private networks would then serve everybody.`
+    const addresses = `clients that reach ${listOf(added.map(portText))} through another host or over IPv6 appear to ${name} with a private address. Make sure that ${name} neither trusts nor bans clients by their address: a mail server or a DNS resolver that serves private networks would then serve everybody.`
     const ssh = `${name} cannot start on a host whose SSH server has port 22. Unless you have moved those servers to another port, publish "222:22", and write 222 in ${publishLabel}.`
     return added.some((port) => portText(port) === '22/tcp') ? [ssh, addresses] : addresses
   })

@@ -75,7 +75,7 @@ function portRemedies(service: ComposeService, ports: readonly GuardedPort[]): R
   if (others.length === 0)
     return [
       [`To answer only on the container's host, where clients keep their addresses${dnsNote}`, unfollowed],
-      ['If the server does not trust 10.210.0.0/15', consent],
+      ['If the server trusts no private address', consent],
     ]
   const entries = service.ports ?? []
   const isRefused = ({ target, published = '', protocol = 'tcp', host_ip }: PortEntry): boolean =>
