@@ -13,6 +13,7 @@ import { dockerHostProblems } from './docker-host-problems.ts'
 import { failoverProblems } from './failover-problems.ts'
 import { foldedProblems } from './folded-problems.ts'
 import { silentHosts, unsyncedHosts, unwellHosts } from './host-problems.ts'
+import { imageProblems } from './image-problems.ts'
 import { instanceProblems } from './instance-problems.ts'
 import { jobProblems } from './job-problems.ts'
 import { loginProblems } from './login-problems.ts'
@@ -79,6 +80,7 @@ export function clusterProblems(state: ClusterState, times: ChangeTimes, now: nu
     ...warnings,
     ...nameProblems(state),
     ...buildProblems(state),
+    ...imageProblems(state),
     ...openCluster(state),
     ...rotationProblems(state.rotation),
     ...publicPortProblems(state),
