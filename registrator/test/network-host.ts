@@ -109,6 +109,7 @@ export function dockerState(containers: InspectedContainer[]): DockerState {
     owners: new Map(attachments.map(({ address, Id }) => [address, Id])),
     occupied: attachments.filter(({ name }) => name === 'rollcall').map(({ address }) => address),
     usesNftables: false,
+    hostPorts: { bridges: [], ranges: [] },
   }
 }
 

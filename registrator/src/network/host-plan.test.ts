@@ -50,6 +50,7 @@ function projectsWith(...services: string[]): ContainerInput {
       bypassing: [],
       occupied: [],
       usesNftables: false,
+      hostPorts: { bridges: [], ranges: [] },
       spanning: { parts: [], containers: [], projects: [] },
     },
     owners: new Map(),

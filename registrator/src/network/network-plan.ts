@@ -58,7 +58,8 @@ export interface DesiredNetwork {
   guarded: readonly Subnet[]
   /** Undefined: no rule follows the containers. */
   containers?:
-    | (Pick<ContainerPlan, 'rules' | 'blocks' | 'ingresses'> & Partial<Pick<ContainerPlan, 'spanning' | 'outages'>>)
+    | (Pick<ContainerPlan, 'rules' | 'blocks' | 'ingresses'> &
+        Partial<Pick<ContainerPlan, 'spanning' | 'outages' | 'hostPorts'>>)
     | undefined
   /** The rules for the ports that follow their service. */
   ports?: PortRules | undefined

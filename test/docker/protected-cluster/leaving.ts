@@ -32,7 +32,7 @@ const appRunsOn = (host: HostName) =>
 const projectTraces = (host: HostName) =>
   hosts.try(
     host,
-    `{ iptables-save | grep -v ROLLCALL-P-GUARD; ip route show type unicast; } | grep -E 'ROLLCALL-P-(IN|OUT|SOURCE|TARGET|[0-9])|10\\.212\\.'`,
+    `{ iptables-save | grep -v -e ROLLCALL-P-GUARD -e ROLLCALL-P-INPUT; ip route show type unicast; } | grep -E 'ROLLCALL-P-(IN|OUT|SOURCE|TARGET|[0-9])|10\\.212\\.'`,
   ).stdout
 
 /** Writes and reads at the agent of host1 until it is asked for what went wrong. */

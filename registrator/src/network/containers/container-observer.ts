@@ -23,7 +23,7 @@ interface ObserverOptions {
 }
 
 /** Everything in Docker that the rules depend on. */
-interface DockerFacts extends Pick<DockerState, 'occupied' | 'usesNftables'> {
+interface DockerFacts extends Pick<DockerState, 'occupied' | 'usesNftables' | 'hostPorts'> {
   containers: LocalContainer[]
   members: LocalMember[]
   bypassing: { name: string; network: string }[]
@@ -122,7 +122,7 @@ export class ContainerObserver {
     if (!isNew && this.isCurrent) return
     const isQuiet = !isNew && this.#lastRead.revision === this.#revision
     this.#lastRead = { revision: this.#revision, expiresAt: Number.NEGATIVE_INFINITY }
-    const { containers, networks, owners, occupied, usesNftables } = await docker.state(projects)
+    const { containers, networks, owners, occupied, usesNftables, hostPorts } = await docker.state(projects)
     const facts = {
       containers: projectPlanner.localContainers(projects, containers, networks, resolver),
       members: localMembers(containers, networks),
@@ -132,6 +132,7 @@ export class ContainerObserver {
       portOwners: localPortOwners(containers, networks),
       occupied,
       usesNftables,
+      hostPorts,
     }
     this.#hasMemberWithDefaultDns = hasMemberWithDefaultDns(containers)
     const before = this.#state?.docker

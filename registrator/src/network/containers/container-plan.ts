@@ -19,6 +19,7 @@ import { withPortOwners } from '../ports/following-ports.ts'
 import type { Forward } from '../spanning/forwards.ts'
 import { planSpanning, type SpanningPlan } from '../spanning/spanning-plan.ts'
 import type { ContainerObservation } from './container-observer.ts'
+import type { HostPorts } from './host-ports.ts'
 import type { ProjectPlan } from './listed-projects.ts'
 import { readMembers, withMembers } from './member-meta.ts'
 import { MemberNames } from './member-names.ts'
@@ -48,6 +49,7 @@ export interface ContainerPlan {
   rules: ContainerRules
   outages: OutageRules
   ingresses: Ingress[]
+  hostPorts: HostPorts
   /** The address blocks of the hosts that share a project with this host, including its own. */
   blocks: ReadonlyMap<string, Subnet>
   meta: Readonly<Record<string, string>>
@@ -135,6 +137,7 @@ export function planContainers(
     // The network `rollcall` keeps the MTU with which it was created.
     ingresses: [...clients, ...(members.length > 0 ? [{ bridge }] : [])],
     meta: Object.fromEntries(Object.entries(allMeta).filter(([key]) => !(key in reserved))),
+    hostPorts: docker.hostPorts,
     memberNames: new MemberNames(members, remoteMembers),
     warnings: [...projects.warnings, ...warningsOf(input)],
     projects,

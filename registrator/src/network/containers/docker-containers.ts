@@ -7,6 +7,7 @@ import { nameserversLabel } from 'registry/spanning-networks'
 import { dockerAtHost, ignoreNotFound } from '../../docker/docker.ts'
 import { networkName } from '../../docker/private-address.ts'
 import { partOf } from '../spanning/local-parts.ts'
+import { type HostPorts, hostPortsOf } from './host-ports.ts'
 import type { InspectedContainer, ListedNetwork } from './local-containers.ts'
 
 export interface DockerState {
@@ -19,6 +20,7 @@ export interface DockerState {
   occupied: string[]
   /** Docker writes its own nftables tables instead of iptables rules. */
   usesNftables: boolean
+  hostPorts: HostPorts
 }
 
 /** A container, with what the list said of it: `layout` has its names and networks, `fingerprint` also its state. */
@@ -101,7 +103,9 @@ export class DockerContainers {
     this.#inspected = inspected
     const containers = [...inspected.values()].map(({ container }) => container)
     this.#usesNftables ??= await usesNftables(this.#docker)
-    return { containers, networks, owners, occupied: await this.#occupied(), usesNftables: this.#usesNftables }
+    const hostPorts = hostPortsOf(listed, networks)
+    const occupied = await this.#occupied()
+    return { containers, networks, owners, occupied, usesNftables: this.#usesNftables, hostPorts }
   }
 
   async #occupied(): Promise<string[]> {

@@ -4,6 +4,7 @@ import { blockOf, isInPools, rangesOf } from '../address-ranges.ts'
 import { bridge, type KernelState, tunnel } from '../kernel-state.ts'
 import type { DesiredNetwork } from '../network-plan.ts'
 import { type Chain, jump, rejection, subchain, subchainPrefix, whileLeased } from './chain.ts'
+import { hostPortRules } from './host-port-rules.ts'
 import { guardChain } from './leak-guard.ts'
 import { tunnelRules } from './tunnel-rules.ts'
 
@@ -19,6 +20,8 @@ export function desiredChains(desired: DesiredNetwork, kernel: KernelState): Cha
   const { dns, guests, needsMasquerade, containers, ports, guarded, others, downHosts } = desired
   const { subnet } = desired.own
   const hostRules = tunnelRules(desired, kernel)
+  const hostPorts = hostPortRules(containers?.hostPorts, guests, kernel)
+  const input = [...hostRules.input, ...hostPorts.input]
   const { rules } = containers ?? {}
   const own = containers?.blocks.size ? [subnet, blockOf(subnet)] : [subnet]
   const guard = guardChain(guarded.filter(isInPools), kernel, rules?.senders ?? [], own)
@@ -27,7 +30,8 @@ export function desiredChains(desired: DesiredNetwork, kernel: KernelState): Cha
     ...(rules?.chains ?? []),
     ...(ports?.chains ?? []),
     ...hostRules.chains,
-    ...(hostRules.input.length === 0 ? [] : [{ ...subchain('filter', 'INPUT', hostRules.input), from: ['INPUT'] }]),
+    ...hostPorts.chains,
+    ...(input.length === 0 ? [] : [{ ...subchain('filter', 'INPUT', input), from: ['INPUT'] }]),
     { ...guard, rules: [...hostRules.guard, ...guard.rules], from: ['OUTPUT'] },
     {
       table: 'filter',
