@@ -2,7 +2,8 @@
 # Changes a host's firewall for "docker rollcall init" and "docker rollcall host". Runs as root.
 # The first argument is "ufw", or "iptables" for saved rules that end by rejecting everything, as in Oracle's images.
 #
-#   open [PORTS...]            lets containers reach this host, and opens the ports, such as 80,443/tcp, to everyone
+#   open [PORTS...]            opens the ports, such as 80,443/tcp, to everyone
+#   containers all|PORTS...    opens the ports to Docker's networks and to the private network
 #   allow|delete PORT PEER...  adds or deletes the rules for other hosts. PORT is the port of WireGuard
 #   vrrp PEER...               lets other entry hosts send VRRP packets
 set -euo pipefail
@@ -33,12 +34,22 @@ change_ports() { # allow|delete PORTS/PROTOCOL [PEER]
   fi
 }
 
+allow_interface() { # INTERFACE all|PORTS/PROTOCOL
+  local ports=${2%/*} protocol=${2#*/}
+  case $firewall,$2 in
+    ufw,all) ufw allow in on "$1" comment Rollcall ;;
+    ufw,*) ufw allow in on "$1" proto "$protocol" to any port "$ports" comment Rollcall ;;
+    *,all) change_saved_rule allow -i "$1" ;;
+    *) change_saved_rule allow -i "$1" -p "$protocol" -m multiport --dports "$ports" ;;
+  esac
+}
+
 case $action in
-  open)
-    for each in docker0 br-+ rollcall+; do
-      if [[ $firewall == ufw ]]; then ufw allow in on $each comment Rollcall; else change_saved_rule allow -i $each; fi
+  open) for each in "$@"; do change_ports allow "$each"; done ;;
+  containers)
+    for interface in docker0 br-+ rollcall+; do
+      for each in "$@"; do allow_interface $interface "$each"; done
     done
-    for each in "$@"; do change_ports allow "$each"; done
     ;;
   allow | delete)
     for peer in "${@:2}"; do

@@ -1,6 +1,7 @@
 /** scripts/host/firewall.sh with the real iptables in a network namespace, on the saved rules of Oracle's Ubuntu images. */
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
+import { containerPorts } from 'rollcall-installer/lib/container-ports'
 import { root } from '../architecture/source.ts'
 import { needNamespaces, systemPath } from './namespaces.ts'
 
@@ -44,15 +45,33 @@ describe("scripts/host/firewall.sh with Oracle's rules", () => {
     )
   })
 
-  it("admits visitors and Docker's networks", () => {
-    const [visitor, ...rules] = run(
-      "firewall open 80,443/tcp; boot; passes 10.0.0.13 443; iptables -S | grep -e ' -i '",
+  /** The loopback interface gets the name of a bridge, so each connection comes from a container. */
+  const asBridge = (name: string): string => `ip link set lo down; ip link set lo name ${name}; ip link set ${name} up`
+
+  it('admits visitors, and gives containers no other port', () => {
+    const [visitor, otherPort] = run(
+      `${asBridge('docker0')}; firewall open 80,443/tcp; boot; passes 10.0.0.13 443; passes 10.0.0.13 5432`,
     )
-    assert.equal(visitor, 'yes')
-    assert.deepEqual(
-      rules,
-      ['docker0', 'br-+', 'rollcall+'].map((device) => `-A INPUT -i ${device} -j ACCEPT`),
+    assert.deepEqual({ visitor, otherPort }, { visitor: 'yes', otherPort: 'no' })
+  })
+
+  for (const bridge of ['docker0', 'br-0123456789ab', 'rollcall0'])
+    it(`admits the containers of ${bridge} only to DNS and the agent, also after a reboot`, () => {
+      const { tcp, udp } = containerPorts({ NETWORK_DNS_PORT: '9654' })
+      const [stranger, dns, networkDns, agent, database] =
+        run(`firewall containers ${tcp}/tcp ${udp}/udp; boot; passes 10.0.0.12 53; ${asBridge(bridge)}
+        for port in 53 9654 8500 5432; do passes 10.0.0.12 $port; done`)
+      assert.deepEqual(
+        { stranger, dns, networkDns, agent, database },
+        { stranger: 'no', dns: 'yes', networkDns: 'yes', agent: 'yes', database: 'no' },
+      )
+    })
+
+  it('admits containers to all ports if asked, and keeps that rule later', () => {
+    const lines = run(
+      `${asBridge('docker0')}; firewall containers all; firewall containers 53/tcp; boot; passes 10.0.0.12 5432`,
     )
+    assert.deepEqual(lines, ['yes'])
   })
 
   it('adds each rule once, and leaves the file and the rules as they were after a deletion', () => {

@@ -40,6 +40,13 @@ describe('scripts/join.sh behind a firewall', () => {
     assertMentions(advice(iptables), 'ufw allow')
   })
 
+  it('advises ufw to open only the ports of DNS and the agent on a host with the private network', () => {
+    host.program('etc/ufw/ufw.conf', 'ENABLED=yes\n')
+    const commands = advice(iptables, `${settings}COMPOSE_FILE=compose.yml:network.yml\nNETWORK_DNS_PORT=9654\n`)
+    assertMentions(commands, 'proto tcp to any port 53,8500,8501,8653,8655,8656,9654')
+    assert.doesNotMatch(commands, /on \$each;/)
+  })
+
   it('advises firewalld without naming docker0, which Docker must be able to add to its own zone', () => {
     host.program('bin/systemctl', '#!/bin/sh\n[ "$*" = "is-active --quiet firewalld" ]')
     const commands = advice(

@@ -135,7 +135,7 @@ export class HostBench extends ProjectBench {
     const members = [...this.membership.members.values()]
     return members
       .map(({ name }) => this.server(name))
-      .flatMap(({ allowedPeers, settings }) => [...allowedPeers, ...(settings.JOIN_IP?.split(',') ?? [])])
+      .flatMap(({ allowedPeers, settings }) => [...allowedPeers, ...(settings.JOIN_IP?.split(/[ ,]/) ?? [])])
       .filter((each) => each !== '' && !members.some(({ address }) => address === each))
   }
 

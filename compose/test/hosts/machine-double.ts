@@ -1,6 +1,8 @@
 /** A login to a `ServerDouble`. The scripts are reduced to their effects and their refusals. `machine-contract.ts` compares the double with SSH. */
+import { isInternetAddress } from 'rollcall-installer/lib/addresses'
 import type { PortProbe } from 'rollcall-installer/lib/blocked-ports'
 import type { EntrySettings } from 'rollcall-installer/lib/entry-settings'
+import type { Values } from 'rollcall-installer/lib/env-file'
 import { Failure, fail } from 'rollcall-installer/lib/errors'
 import { checkJoinIp } from 'rollcall-installer/lib/join-ip'
 import type { AnswerTo, ArgumentsOf, Question } from 'rollcall-installer/lib/questions'
@@ -55,6 +57,12 @@ export class MachineDouble implements HostMachine {
     return this.run(() => {})
   }
 
+  checkContainers() {
+    return this.run(() => {
+      if (this.server.deniesSignals) fail(`a container on ${this.label} cannot signal its own processes`)
+    })
+  }
+
   ask<Q extends Question>(question: Q, args: ArgumentsOf<Q>, token?: string): Promise<AnswerTo<Q> | undefined> {
     const answer = () => {
       this.#bench.hasJustChecked = ['can-spare', 'removal-risk'].includes(question)
@@ -86,7 +94,7 @@ export class MachineDouble implements HostMachine {
     return this.run(() => {
       const { server } = this
       if (!server.provided.firewall) throw new Error(`${server.name} has no firewall`)
-      if (change.action === 'open') server.allowsContainers = true
+      if (change.action === 'containers' && server.containerPorts !== 'all') server.containerPorts = change.ports
       if (change.action === 'allow') for (const peer of change.peers) server.allowedPeers.add(peer)
       if (change.action === 'delete') for (const peer of change.peers) server.allowedPeers.delete(peer)
     })
@@ -104,9 +112,16 @@ export class MachineDouble implements HostMachine {
       const { server } = this
       this.#requireFiles()
       if (!server.images) fail(`scripts/join.sh failed on ${server.name}: no images`)
+      const formerSettings = { ...server.settings }
+      if (request.allowFrom !== undefined) {
+        if (server.files.startsWith('0.9.')) fail(`scripts/join.sh failed on ${server.name}: unknown option`)
+        server.settings.ALLOW_FROM = request.allowFrom
+      }
       if (request.kind === 'create') await this.#create(request)
       else if (request.kind === 'enter') await this.#enter(request)
-      else await this.#complete()
+      else await this.#complete(request, formerSettings)
+      if (entry && server.settings.TRAEFIK_OPTIONS?.includes('--unknown'))
+        fail(`scripts/join.sh failed on ${server.name}: Traefik was rolled back`)
       if (entry)
         Object.assign(server.settings, { TRAEFIK: 'yes', ACME_EMAIL: entry.email, FLOATING_IP: entry.floatingIp })
     })
@@ -114,6 +129,13 @@ export class MachineDouble implements HostMachine {
 
   switchOver(_site: Site, entry: EntrySettings) {
     return this.join({ kind: 'complete', isSecure: true }, entry)
+  }
+
+  stopAgent() {
+    return this.run(() => {
+      if (!this.#isCutOff) throw new Error(`${this.server.name} stops an agent that works`)
+      this.server.isAgentRunning = false
+    })
   }
 
   leave({ deletesData }: { deletesData: boolean }) {
@@ -187,6 +209,12 @@ export class MachineDouble implements HostMachine {
     )
   }
 
+  /** Whether the server has lost the address at which its agent runs. */
+  get #isCutOff(): boolean {
+    const { provided, settings } = this.server
+    return !provided.addresses.some(({ address }) => address === settings.PUBLIC_IP)
+  }
+
   #transmit(): void {
     if (!this.#laptop.transmit() || !this.server.isUp)
       fail(`could not run a command on ${this.label}: the SSH connection was lost`)
@@ -228,7 +256,8 @@ export class MachineDouble implements HostMachine {
     const uses = joinTokens.get(joinToken) ?? 0
     if (!this.#reaches(contact.memberAddress, '8501/tcp')) refuse(`cannot reach ${contact.memberAddress}`)
     if (!hasQuorum) refuse('the cluster has no leader')
-    if (uses === 0) refuse('the join token is invalid')
+    if (contact.isSecure && uses === 0) refuse('the join token is invalid')
+    if (!contact.isSecure && !this.#isAdmitted(contact.address)) refuse(`the members do not allow ${contact.address}`)
     if (members.has(server.name)) refuse('the name is taken')
     joinTokens.set(joinToken, uses - 1)
     await this.#bench.admit(server, {
@@ -237,13 +266,33 @@ export class MachineDouble implements HostMachine {
       isVoter: role.votes ?? true,
       isWitness: role.isWitness,
     })
+    if (!contact.isSecure) server.settings.COMPOSE_FILE = 'compose.yml'
   }
 
-  /** A run with new images is an upgrade, which takes its turn. */
-  async #complete(): Promise<void> {
+  /** Whether the other members of an unsecured cluster accept the address. */
+  #isAdmitted(address: string): boolean {
+    const others = [...this.#bench.membership.members.keys()].filter((name) => name !== this.server.name)
+    return others
+      .map((name) => this.#bench.server(name))
+      .every(
+        ({ agent, settings }) =>
+          !isInternetAddress(address) || agent.startsWith('0.9.') || settings.ALLOW_FROM?.split(',').includes(address),
+      )
+  }
+
+  /** A run with new images or settings is an upgrade, which takes its turn. */
+  async #complete({ address, isSecure }: JoinRequest & { kind: 'complete' }, formerSettings: Values): Promise<void> {
     const { server } = this
     if (!server.agent) throw new Error(`${server.name} is not a member`)
-    if (server.agent !== server.images) await this.#bench.upgrade(server, { transmit: () => this.#transmit() })
+    if (address && !isSecure && !this.#isAdmitted(address))
+      fail(`scripts/join.sh failed on ${server.name}: the members do not allow ${address}`)
+    if (server.isAgentRunning && this.#isCutOff) fail(`scripts/join.sh failed on ${server.name}: stopped waiting`)
+    if (address) server.settings.PUBLIC_IP = address
+    const hasChanged = (key: string): boolean => (server.settings[key] ?? '') !== (formerSettings[key] ?? '')
+    if (address && !server.isAgentRunning) server.isAgentRunning = true
+    else if (server.agent !== server.images || ['ALLOW_FROM', 'PUBLIC_IP'].some(hasChanged))
+      await this.#bench.upgrade(server, { transmit: () => this.#transmit() })
+    if (address) this.#bench.membership.members.get(server.name)!.address = address
     if (!this.#bench.membership.hasQuorum) fail(`scripts/join.sh failed on ${server.name}: no leader`)
   }
 }

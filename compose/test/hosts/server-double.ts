@@ -20,13 +20,19 @@ export class ServerDouble {
   unshownToken = ''
   settings: Values = {}
   readonly allowedPeers = new Set<string>()
-  allowsContainers = false
+  /** The ports that the firewall opens to containers. */
+  containerPorts: 'none' | 'fixed' | 'all' = 'none'
+  deniesSignals = false
   /** `ADDRESS PORT` for each port of the port test. */
   listening: string[] = []
 
   constructor(name: string, provided: ProvidedServer) {
     this.name = name
     this.provided = provided
+  }
+
+  get allowsContainers(): boolean {
+    return this.containerPorts !== 'none'
   }
 
   get facts(): HostFacts {

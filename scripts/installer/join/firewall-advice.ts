@@ -3,14 +3,28 @@ import { textOf } from '../host/files.ts'
 import type { Installation } from '../host/installation.ts'
 import { print, say } from '../host/terminal.ts'
 import { command } from '../lib/command.ts'
+import { containerPorts } from '../lib/container-ports.ts'
 
 const hasUfw = (): boolean => /^ENABLED=yes/m.test(textOf('/etc/ufw/ufw.conf'))
 const isActive = (unit: string): boolean => command`systemctl is-active --quiet ${unit}`.succeeds()
 
-export function sayFirewallRules({ dnsBind, hasNetwork, networkPorts }: Installation): void {
+export function sayFirewallRules({ dnsBind, hasNetwork, networkPorts, file }: Installation): void {
   const ports = ['53', ...(hasNetwork ? [networkPorts.dns, networkPorts.listener] : [])]
   const advice = `to allow traffic from Docker's networks, including DNS queries to ${dnsBind} (TCP and UDP: ${ports.join(', ')}), run this as root`
-  if (hasUfw()) say(`${advice}:\n  for each in docker0 br-+ rollcall+; do ufw allow in on $each; done`)
+  // Without the network process, nothing opens the ports that containers publish.
+  const forInterfaces = (allowAll: string, allowPorts: (protocol: string, list: string) => string): string => {
+    const commands = Object.entries(containerPorts(file.values)).map(([protocol, list]) => allowPorts(protocol, list))
+    return `  for each in docker0 br-+ rollcall+; do ${hasNetwork ? commands.join('; ') : allowAll}; done`
+  }
+  const ufw = forInterfaces(
+    'ufw allow in on $each',
+    (protocol, list) => `ufw allow in on $each proto ${protocol} to any port ${list}`,
+  )
+  const iptables = forInterfaces(
+    'iptables -I INPUT -i $each -j ACCEPT',
+    (protocol, list) => `iptables -I INPUT -i $each -p ${protocol} -m multiport --dports ${list} -j ACCEPT`,
+  )
+  if (hasUfw()) say(`${advice}:\n${ufw}`)
   // Names no interface, because Docker does not start if another zone has its bridge.
   else if (isActive('firewalld'))
     say(
@@ -23,7 +37,7 @@ export function sayFirewallRules({ dnsBind, hasNetwork, networkPorts }: Installa
     for (const chain of [first, ...others])
       print(
         chain === 'ip filter INPUT'
-          ? '  for each in docker0 br-+ rollcall+; do iptables -I INPUT -i $each -j ACCEPT; done'
+          ? iptables
           : `  for each in docker0 'br-*' 'rollcall*'; do nft insert rule ${chain} iifname "$each" accept; done`,
       )
   }

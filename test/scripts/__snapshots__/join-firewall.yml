@@ -6,6 +6,10 @@ scripts/join.sh behind a firewall advises ufw:
   - |
     join: to allow traffic from Docker's networks, including DNS queries to 172.17.0.1 (TCP and UDP: 53), run this as root:
       for each in docker0 br-+ rollcall+; do ufw allow in on $each; done
+scripts/join.sh behind a firewall advises ufw to open only the ports of DNS and the agent on a host with the private network:
+  - |
+    join: to allow traffic from Docker's networks, including DNS queries to 172.17.0.1 (TCP and UDP: 53, 9654, 8656), run this as root:
+      for each in docker0 br-+ rollcall+; do ufw allow in on $each proto tcp to any port 53,8500,8501,8653,8655,8656,9654; ufw allow in on $each proto udp to any port 53,8653,8655,8656,9654,33434; done
 scripts/join.sh behind a firewall advises firewalld without naming docker0, which Docker must be able to add to its own zone:
   - |
     join: to allow traffic from Docker's networks, including DNS queries to 172.17.0.1 (TCP and UDP: 53, 8654, 8656), run this as root:

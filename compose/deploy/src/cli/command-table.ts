@@ -38,12 +38,15 @@ const hostList: HelpPage = [
 
 export const commands = {
   init: [
-    '[OPTIONS] [--tunnel] [--witness HOST] [NAME=]USER@HOST...',
+    '[OPTIONS] [--tunnel] [--allow-from CIDR] [--traefik-options FLAGS] [--witness HOST] [NAME=]USER@HOST...',
     'Set up a cluster on one or more hosts, and connect to it',
     `Needs only SSH access to each host, as root or with sudo. Shows its plan, and asks for confirmation.
 Run the command again to continue after an interruption, or to change the options.`,
     `Options:
   --tunnel                  Run the cluster inside WireGuard, so that hosts behind NAT can take part
+  --allow-from CIDR[,CIDR...]
+                            Let these public addresses use the API and the web UI. "none" clears the list
+  --traefik-options FLAGS   Pass these options to Traefik, such as "--accesslog=true". "" removes them
 ${witnessOptionHelp}
 ${setupOptionsHelp}`,
   ],
@@ -268,6 +271,17 @@ ${setupOptionsHelp}`,
   --timeout SECONDS    Wait this long for each host. Default: 600
   --dry-run            Only show the plan
   -y, --yes            Do not ask for confirmation`,
+  ],
+  'set-address': [
+    '[--yes] [--dry-run] [--login TARGET] [--identity FILE] HOST ADDRESS',
+    "Change a host's address in the cluster",
+    `The host must have the address already. In a cluster with --tunnel, changes the host's public address.
+Also changes the firewalls and the settings of the other hosts.`,
+    `Options:
+  --login [USER@]HOST    Log in to the host at this new address, also in later commands
+  -i, --identity FILE    Log in with this SSH key file, also in later commands
+  --dry-run              Only show the plan
+  -y, --yes              Do not ask for confirmation`,
   ],
   upgrade: [
     '[--yes] [--dry-run] [--archive FILE] [--identity FILE] [HOST...]',

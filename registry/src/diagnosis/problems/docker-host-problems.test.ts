@@ -37,7 +37,7 @@ describe('faults of a Docker host', () => {
     const reader = new PageReader()
     reader.register({ name: 'golden', services: [{ name: privateNetworkService }] })
     reader.api.notices.report('test', [notice({ kind: 'dns-blocked', subject: '172.17.0.1' })])
-    assertMentions(`${(await reader.open('')).lead}`, 8654, 8656)
+    assertMentions(`${(await reader.open('')).lead}`, 8654, 8656, 'proto udp to any port 53,')
   })
 
   it('come before the hosts that seem to be lost by them', async () => {

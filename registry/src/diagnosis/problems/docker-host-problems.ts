@@ -15,11 +15,17 @@ interface ProblemText extends Pick<Problem, 'topic' | 'tone'> {
   /** @param where the name of a host, or a number of hosts */
   title(where: string): string
   detail(notice: Notice, host: HostState): Phrase
-  command: string
+  command: string | ((host: HostState) => string)
 }
 
 const cutOff =
   'The agent and the containers on this host cannot reach other hosts. Other hosts may appear to be down from this host. Do not run "registry recover".'
+
+const hasPrivateNetwork = ({ instances }: HostState): boolean =>
+  instances.some(({ service }) => service.name === privateNetworkService)
+
+/** The default ports of `scripts/installer/lib/container-ports.ts`. The network process opens the ports that containers publish. */
+const containerPorts = Object.entries({ tcp: '53,8500,8501,8653,8654,8655,8656', udp: '53,8653,8654,8655,8656,33434' })
 
 /** The words for each kind of notice. */
 const problems: Readonly<Record<string, ProblemText>> = {
@@ -43,16 +49,25 @@ const problems: Readonly<Record<string, ProblemText>> = {
     topic: 'docker',
     tone: 'bad',
     title: (where) => `A firewall blocks containers from reaching the agent on ${where}`,
-    detail: ({ subject }, { instances }) => {
-      const hasNetwork = instances.some(({ service }) => service.name === privateNetworkService)
+    detail: ({ subject }, host) => {
+      const hasNetwork = hasPrivateNetwork(host)
+      const ufw = hasNetwork
+        ? containerPorts.map(([protocol, ports]) => `ufw allow in on $each proto ${protocol} to any port ${ports}`)
+        : ['ufw allow in on $each']
       const firewalld = `for each in docker $(firewall-cmd --get-default-zone); do for port in ${hasNetwork ? '53 8654 8656' : 53}; do firewall-cmd --permanent --zone=$each --add-rich-rule="rule family=ipv4 destination address=${subject} port port=$port protocol="{tcp,udp}' accept'; done; done; firewall-cmd --reload`
       const nftables = `for each in docker0 'br-*' 'rollcall*'; do nft insert rule inet filter input iifname "$each" accept; done`
       return phrase`Containers get no response from ${subject}:53, so they cannot resolve DNS names. Health checks of published ports may also fail. Allow incoming traffic from Docker's networks.${
         hasNetwork && ' The private network also needs its DNS ports, by default 8654 and 8656 (TCP and UDP).'
-      } If you use ufw, replace the iptables command with ${code('ufw allow in on $each')}. If you use firewalld, run ${code(firewalld)} instead. If you use nftables, run ${code(nftables)} with the name of your input chain. A rule that you add with iptables or nft lasts only until the next reboot.`
+      } If you use ufw, replace the iptables command with ${code(ufw.join('; '))}. If you use firewalld, run ${code(firewalld)} instead. If you use nftables, run ${code(nftables)} with the name of your input chain. A rule that you add with iptables or nft lasts only until the next reboot.`
     },
     // The interfaces of Docker's networks, and of the private one. `scripts/installer/join/firewall-advice.ts` prints the same.
-    command: 'for each in docker0 br-+ rollcall+; do iptables -I INPUT -i $each -j ACCEPT; done',
+    command: (host) => {
+      const matches = hasPrivateNetwork(host)
+        ? containerPorts.map(([protocol, ports]) => ` -p ${protocol} -m multiport --dports ${ports}`)
+        : ['']
+      const rules = matches.map((match) => `iptables -I INPUT -i $each${match} -j ACCEPT`)
+      return `for each in docker0 br-+ rollcall+; do ${rules.join('; ')}; done`
+    },
   },
   'engine-unusable': {
     topic: 'docker',
@@ -93,7 +108,12 @@ export function dockerHostProblems({ hosts }: ClusterState): Problem[] {
       since: notice.since,
       title: phrase`${title(name)} (${time(notice.since, 'since')})`,
       detail: detail(notice, host),
-      next: { address: hostAddress(name), label: 'View host', command, on: name },
+      next: {
+        address: hostAddress(name),
+        label: 'View host',
+        command: typeof command === 'string' ? command : command(host),
+        on: name,
+      },
     })
     return collapseAbove(found, each, () => {
       const first = each(found[0] as (typeof found)[number])

@@ -74,6 +74,7 @@ the plugin's command line shows the help for "host --help":
       remove      Move the services, data and backups off a host, and uninstall Rollcall
       replace     Replace a running or lost host with a new host
       reboot      Reboot hosts in turn, and stop at a host that does not return
+      set-address Change a host's address in the cluster
       upgrade     Upgrade the hosts to the release of this plugin
 
     Run "docker rollcall host COMMAND --help" for more information on a command.
@@ -125,7 +126,7 @@ the plugin's command line exits with status 2 for "connect a=-oProxyCommand=x":
     docker rollcall: expected [USER@]HOST, ssh://[USER@]HOST[:PORT], unix:///PATH or none, received "-oProxyCommand=x". See "docker rollcall --help"
 the plugin's command line exits with status 2 for "host init":
   - |
-    docker rollcall: host requires ls, add, remove, replace, reboot or upgrade, and received "init". See "docker rollcall --help"
+    docker rollcall: host requires ls, add, remove, replace, reboot, set-address or upgrade, and received "init". See "docker rollcall --help"
 the plugin's command line exits with status 2 for "host ls host1":
   - |
     docker rollcall: host ls takes no arguments. See "docker rollcall --help"

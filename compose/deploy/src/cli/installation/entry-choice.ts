@@ -13,15 +13,23 @@ import {
   readVariables,
   shippedHooks,
 } from 'rollcall-installer/lib/entry-settings'
+import { wordsOf } from 'rollcall-installer/lib/text'
 import { UsageError } from '../command-line.ts'
 import type { Server } from './host-machine.ts'
 import type { HostOptions } from './host-options.ts'
 
 export const hasEntryOptions = ({ values, flags }: HostOptions): boolean =>
   flags.has('load-balancer') ||
-  ['with', 'https', 'floating-ip', 'entry-hook', 'hook-settings', 'dns-challenge', 'dns-credentials'].some(
-    (name) => name in values,
-  )
+  [
+    'with',
+    'https',
+    'floating-ip',
+    'entry-hook',
+    'hook-settings',
+    'dns-challenge',
+    'dns-credentials',
+    'traefik-options',
+  ].some((name) => name in values)
 
 /** The key in compose/.env with which the entry hosts remember `--load-balancer`. */
 export const loadBalancerKey = 'LOAD_BALANCER'
@@ -29,7 +37,21 @@ export const loadBalancerKey = 'LOAD_BALANCER'
 export const hasLoadBalancer = ({ flags }: HostOptions, hosts: readonly Server[]): boolean =>
   flags.has('load-balancer') || hosts.some(({ cluster, settings }) => cluster && settings[loadBalancerKey] === 'yes')
 
-export async function chooseEntrySettings({ values }: HostOptions, model: Server | undefined): Promise<EntrySettings> {
+/** The new value of TRAEFIK_OPTIONS. Undefined if the hosts keep their values. */
+export function chosenTraefikOptions({ values }: HostOptions): string | undefined {
+  const text = values['traefik-options']
+  if (text === undefined) return undefined
+  const flags = wordsOf(text).join(' ')
+  // compose/.env cannot end a quoted value with a backslash.
+  if ((flags !== '' && !flags.startsWith('--')) || flags.endsWith('\\'))
+    throw new UsageError(
+      `--traefik-options: expected Traefik's options, such as "--accesslog=true", or "" to remove them, received "${text}"`,
+    )
+  return flags
+}
+
+export async function chooseEntrySettings(options: HostOptions, model: Server | undefined): Promise<EntrySettings> {
+  const { values } = options
   const { 'entry-hook': hookName, 'floating-ip': floatingIp, with: program = 'traefik' } = values
   if (program !== 'traefik') throw new UsageError(`--with: expected traefik, received "${program}"`)
   checkOneMover(floatingIp, hookName)
@@ -62,7 +84,7 @@ export async function chooseEntrySettings({ values }: HostOptions, model: Server
   checkEntrySettings(settings)
   const warning = checkAccountEmail(settings, {
     hasEmail: email === setting('ACME_EMAIL'),
-    traefikOptions: setting('TRAEFIK_OPTIONS'),
+    traefikOptions: chosenTraefikOptions(options) ?? setting('TRAEFIK_OPTIONS'),
   })
   if (warning) printError(`Warning: ${warning}.`)
   return settings

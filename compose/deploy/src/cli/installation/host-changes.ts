@@ -95,7 +95,7 @@ export async function addHosts(laptop: Laptop, options: HostOptions): Promise<nu
     ...joining,
     ...phase(protectionTitle, () => laptop.withCluster(restoreProtection)),
   ]
-  if (await reviewAndApply(options, phases, setup.notes))
+  if (await reviewAndApply(options, phases, [...setup.changeNotes, ...setup.notes]))
     print(`Added ${namesOf(hosts)}. Existing containers stay where they are.`)
   return 0
 }
@@ -224,7 +224,8 @@ export async function replaceHost(laptop: Laptop, options: HostOptions): Promise
       survives = await laptop.withCluster(restoreProtection)
     }),
   )
-  if (!(await reviewAndApply(options, phases.flat(), [...departure.notes, ...setup.notes]))) return 0
+  if (!(await reviewAndApply(options, phases.flat(), [...departure.notes, ...setup.changeNotes, ...setup.notes])))
+    return 0
   requireRestored(departure)
   print(
     departure.isUnknown

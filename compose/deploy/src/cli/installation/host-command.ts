@@ -4,6 +4,7 @@ import { Refusal } from 'rollcall-core/model/errors'
 import { Failure } from 'rollcall-installer/lib/errors'
 import { takeKeyFiles, useKeyFiles } from '../access/key-files.ts'
 import { UsageError } from '../command-line.ts'
+import { setHostAddress } from './host-address.ts'
 import { addHosts, removeHost, replaceHost } from './host-changes.ts'
 import { parseHostOptions } from './host-options.ts'
 import { rebootHosts } from './host-reboot.ts'
@@ -19,6 +20,7 @@ const actions = {
   replace: replaceHost,
   reboot: rebootHosts,
   upgrade: upgradeHosts,
+  'set-address': setHostAddress,
 }
 
 export async function runHostCommand(
@@ -29,7 +31,7 @@ export async function runHostCommand(
   const [action = '', ...rest] = command === 'init' ? [command, ...args] : args
   if (command === 'host' && (action === 'init' || !Object.hasOwn(actions, action)))
     throw new UsageError(
-      `host requires ls, add, remove, replace, reboot or upgrade${action && `, and received "${action}"`}`,
+      `host requires ls, add, remove, replace, reboot, set-address or upgrade${action && `, and received "${action}"`}`,
     )
   if (process.env.ROLLCALL_ENGINES)
     throw new Refusal(`${command} uses the settings of "docker rollcall connect"; unset ROLLCALL_ENGINES`)

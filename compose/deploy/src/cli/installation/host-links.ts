@@ -2,10 +2,12 @@
 import { printError } from 'registrator/print'
 import { isInternetAddress } from 'rollcall-installer/lib/addresses'
 import { type BlockedLink, describeBlockedLinks, findBlockedLinks } from 'rollcall-installer/lib/blocked-ports'
+import { featuresOf } from 'rollcall-installer/lib/env-file'
 import { fail } from 'rollcall-installer/lib/errors'
 import { type Phase, phase } from 'rollcall-installer/lib/phases'
 import type { AddressChoice } from './address-choices.ts'
 import { namesOf, type Server } from './host-machine.ts'
+import { runsPreviousRelease } from './release-check.ts'
 import { runsTraefik, type SetupPlan } from './setup-plan.ts'
 
 type PlannedHost = SetupPlan<Server>['seed']
@@ -45,9 +47,12 @@ export class HostLinks {
       `Allow the other hosts${visitors} and Docker's networks ${firewalls}`,
       async () => {
         await this.#allowPeers(this.#addresses)
-        // Over IPv6, published ports pass through the firewall. The address of a host behind NAT is unknown.
-        for (const { machine, isEntry } of guarded)
-          await machine.changeFirewall({ action: 'open', web: isEntry, tunnel: this.#plan.isInTunnel })
+        for (const host of guarded) {
+          // Over IPv6, published ports pass through the firewall. The address of a host behind NAT is unknown.
+          await host.machine.changeFirewall({ action: 'open', web: host.isEntry, tunnel: this.#plan.isInTunnel })
+          const ports = (await this.#opensPublishedPorts(host)) ? 'fixed' : 'all'
+          await host.machine.changeFirewall({ action: 'containers', ports })
+        }
       },
       guarded.length > 0,
     )
@@ -60,6 +65,13 @@ export class HostLinks {
       () => this.#findOpenAddresses(),
       this.testsPorts,
     )
+  }
+
+  /** Whether the host will run a network process that opens the published ports to containers. A new host gets the seed's release. */
+  async #opensPublishedPorts(host: PlannedHost): Promise<boolean> {
+    const model = host.cluster ? host : this.#plan.seed
+    if (!model.cluster) return true
+    return featuresOf(model.settings.COMPOSE_FILE).hasNetwork && !(await runsPreviousRelease(model))
   }
 
   async #findOpenAddresses(): Promise<void> {

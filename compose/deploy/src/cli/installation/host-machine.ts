@@ -22,6 +22,8 @@ export interface HostMachine {
   examine(): Promise<HostFacts>
   /** Fails unless the kernel and an installed Docker suit Rollcall. */
   checkRequirements(): Promise<void>
+  /** Fails unless a container starts, and can signal its own processes. Requires the images. */
+  checkContainers(): Promise<void>
   /** Asks the host's agent. Resolves to `undefined` without an answer, also if the connection is lost. @param token replaces the agent's own token */
   ask<Q extends Question>(question: Q, args: ArgumentsOf<Q>, token?: string): Promise<AnswerTo<Q> | undefined>
   readFile(path: string): Promise<string>
@@ -32,13 +34,15 @@ export interface HostMachine {
   joinDockerGroup(): Promise<void>
   /** Requires a host with a `firewall`. May ask for the password of sudo. */
   changeFirewall(change: FirewallChange): Promise<void>
-  /** Adds keys to compose/.env that no option of join.sh sets. */
+  /** Sets keys in compose/.env that no option of join.sh sets. */
   addSettings(settings: Readonly<Record<string, string>>): Promise<void>
 
   /** Runs join.sh. @param entry makes the host an entry host */
   join(request: JoinRequest, entry?: EntrySettings): Promise<void>
   /** Stops the site that has Traefik's ports, and starts Traefik. If that fails, starts the site again. */
   switchOver(site: Site, entry: EntrySettings): Promise<void>
+  /** Does not check the quorum. join.sh starts the agent again. */
+  stopAgent(): Promise<void>
   /** Runs leave.sh, which does not check the quorum. */
   leave(options: { deletesData: boolean }): Promise<void>
 
@@ -76,14 +80,21 @@ export type FirewallChange =
   /** The cluster's ports, for other hosts. `delete` also deletes the rules for VRRP. */
   | { action: 'allow' | 'delete'; peers: readonly string[] }
   | { action: 'vrrp'; peers: readonly string[] }
-  /** All traffic from Docker's networks, and these ports for everyone. */
+  /** These ports, for everyone. */
   | { action: 'open'; web: boolean; tunnel: boolean }
+  /** The ports for Docker's networks. `fixed` leaves the published ports to the network process. */
+  | { action: 'containers'; ports: 'fixed' | 'all' }
 
-export type JoinRequest =
+export type JoinRequest = JoinGoal & {
+  /** The new value of ALLOW_FROM. */
+  allowFrom?: string | undefined
+}
+
+type JoinGoal =
   /** A secured cluster with a private network. In the tunnel, `address` is the outer address. */
   | { kind: 'create'; name: string; address: string; isInTunnel?: boolean; isWitness?: boolean }
-  /** Repeats the installation of a member. */
-  | { kind: 'complete'; isSecure: boolean }
+  /** Repeats the installation of a member. If a setting of the agent changes, the agent restarts as soon as the cluster can spare it. */
+  | { kind: 'complete'; isSecure: boolean; address?: string }
   | { kind: 'enter'; name: string; contact: Contact; joinToken: string; role: NewRole }
 
 /** How a new host reaches the member that admits the host. */

@@ -24,8 +24,12 @@ export function parseHostOptions(action: string, args: readonly string[]): HostO
     else if (name === 'witness' && options.values.witness !== undefined)
       throw new UsageError('--witness can be given only once, because a cluster needs only one witness')
     else {
-      options.values[name] = inline ?? rest.shift()
-      if (options.values[name]?.startsWith('--') ?? true) throw new UsageError(`the option --${name} requires a value`)
+      const value = inline ?? rest.shift()
+      // Traefik's options are the only value that looks like an option.
+      const isOption = name === 'traefik-options' ? placeholders.has(value?.slice(2)) : value?.startsWith('--')
+      if (value === undefined || isOption) throw new UsageError(`the option --${name} requires a value`)
+      const earlier = name === 'allow-from' ? options.values[name] : undefined
+      options.values[name] = earlier === undefined ? value : `${earlier},${value}`
     }
   }
   return options

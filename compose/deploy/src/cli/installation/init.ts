@@ -15,7 +15,7 @@ import type { HostOptions } from './host-options.ts'
 import type { Laptop } from './laptop.ts'
 import { managementToken } from './operator-token.ts'
 import { reviewAndApply } from './plan-review.ts'
-import { checkReleases } from './release-check.ts'
+import { checkReleases, runsPreviousRelease } from './release-check.ts'
 import { examineListedHosts } from './servers.ts'
 import { Setup } from './setup-phases.ts'
 import { planSetup, runsTraefik } from './setup-plan.ts'
@@ -47,6 +47,11 @@ export async function init(laptop: Laptop, options: HostOptions): Promise<number
   const unlisted = await unlistedMembers(seed, hosts)
   const isPartial = unlisted.length > 0
   if (isPartial) {
+    const sharedOption = ['allow-from', 'traefik-options'].find((name) => name in options.values)
+    if (sharedOption)
+      fail(
+        `--${sharedOption} applies to all hosts, but the cluster of ${seed.name} has further members (${namesOf(unlisted)}); list them too. No host was changed`,
+      )
     if (setup.newHosts.length > 0)
       fail(
         `the cluster of ${seed.name} has further members (${namesOf(unlisted)}); list them too, or run "docker rollcall host add"`,
@@ -56,6 +61,12 @@ export async function init(laptop: Laptop, options: HostOptions): Promise<number
     ]
   }
   await checkReleases([seed], hosts)
+  if ('allow-from' in options.values)
+    for (const host of hosts)
+      if (host.cluster && (await runsPreviousRelease(host)))
+        fail(
+          `${host.name} runs a release without --allow-from; run "docker rollcall host upgrade" first. No host was changed`,
+        )
   if (seed.cluster) setup.token = await seed.machine.unshownToken()
   const showsSecrets = !seed.cluster || setup.token !== ''
   if (!showsSecrets && (setup.newHosts.length > 0 || options.values['token-file']))
@@ -82,7 +93,7 @@ export async function init(laptop: Laptop, options: HostOptions): Promise<number
       !showsSecrets && setup.newHosts.length > 0,
     ),
   ]
-  if (!(await reviewAndApply(options, phases.flat(), setup.notes))) return 0
+  if (!(await reviewAndApply(options, phases.flat(), [...setup.changeNotes, ...setup.notes]))) return 0
   print(['\nThe cluster is ready.', ...setup.notes, ...(await setup.testEntryPorts())].join('\n'))
   if (!showsSecrets) return 0
   print(`\nSave these secrets outside the cluster. The token is not shown again.

@@ -1,16 +1,20 @@
 /** The phases that make the hosts of a plan members. Each phase can be repeated. */
 
 import { during } from 'rollcall-core/engine/activities'
+import { isInternetAddress } from 'rollcall-installer/lib/addresses'
+import { parseAllowFrom } from 'rollcall-installer/lib/allow-from'
 import { movesAddress } from 'rollcall-installer/lib/entry-settings'
 import { fail } from 'rollcall-installer/lib/errors'
 import { type Phase, phase } from 'rollcall-installer/lib/phases'
 import { inParallel } from 'rollcall-installer/lib/waiting'
-import { loadBalancerKey } from './entry-choice.ts'
+import { changeAllowedSources, restartWarnings, withSources } from './allowed-sources.ts'
+import { chosenTraefikOptions, loadBalancerKey } from './entry-choice.ts'
 import { testEntryPorts } from './entry-ports.ts'
 import { HostLinks } from './host-links.ts'
 import { type Contact, type JoinRequest, namesOf, type Server } from './host-machine.ts'
 import type { HostOptions } from './host-options.ts'
 import type { Laptop } from './laptop.ts'
+import { runsPreviousRelease } from './release-check.ts'
 import { refresh } from './servers.ts'
 import { describeHolders, runsTraefik, type SetupPlan } from './setup-plan.ts'
 
@@ -31,6 +35,9 @@ export class Setup {
   readonly #all: PlannedHost[]
   /** Hosts whose sites use Traefik's ports. Until those sites stop, no host starts Traefik, which might attract the visitors. */
   readonly #occupied: PlannedHost[]
+  /** The values of the options. Undefined if the members keep their settings. */
+  readonly #allowFrom: string | undefined
+  readonly #traefikOptions: string | undefined
 
   constructor(laptop: Laptop, plan: SetupPlan<Server>, options: HostOptions) {
     this.#laptop = laptop
@@ -40,6 +47,9 @@ export class Setup {
     this.#all = [...plan.others, ...plan.hosts]
     this.newHosts = plan.hosts.filter(({ cluster }) => !cluster)
     this.#occupied = plan.hosts.filter(({ site }) => describeHolders(site))
+    const sources = options.values['allow-from']
+    this.#allowFrom = sources === undefined ? undefined : parseAllowFrom([sources])
+    this.#traefikOptions = chosenTraefikOptions(options)
   }
 
   get defersTraefik(): boolean {
@@ -50,6 +60,43 @@ export class Setup {
     const sites = this.#occupied.map(({ name, site }) => `${describeHolders(site)} on ${name}`).join(' and ')
     const deferral = `Traefik does not start yet, because its ports are used by ${sites}. Deploy your project with Traefik's labels, then run this command again with --switch-over.`
     return [...this.#plan.notes, ...(this.defersTraefik ? [deferral] : [])]
+  }
+
+  /** What the plan changes in the settings of members, and what the change interrupts. */
+  get changeNotes(): string[] {
+    const members = this.#all.filter(({ cluster }) => cluster)
+    const notes: string[] = []
+    if (this.#allowFrom !== undefined) {
+      const sources = this.#allowFrom
+        ? `members, private addresses and ${this.#allowFrom}`
+        : 'only members and private addresses'
+      notes.push(`The API and the web UI will serve ${sources}.`)
+    }
+    const restarting = members.filter(
+      ({ settings }) =>
+        this.#needsAdmission || (this.#allowFrom !== undefined && this.#allowFrom !== (settings.ALLOW_FROM ?? '')),
+    )
+    notes.push(...restartWarnings(restarting, members))
+    for (const { name, settings } of this.#plan.hosts.filter(({ isEntry }) => isEntry)) {
+      const former = settings.TRAEFIK_OPTIONS ?? ''
+      if (this.#traefikOptions !== undefined && this.#traefikOptions !== former)
+        notes.push(
+          `Traefik's options on ${name} change from "${former}" to "${this.#traefikOptions}", which restarts Traefik.`,
+        )
+    }
+    return notes
+  }
+
+  /** An unsecured cluster has no join tokens, and admits a public address only from its lists. */
+  get #needsAdmission(): boolean {
+    const { isSecure, alternatives } = this.#plan
+    const planned = this.#all.map(({ address }) => address)
+    return (
+      !isSecure &&
+      [planned, ...alternatives].some((addresses) =>
+        this.newHosts.some((host) => isInternetAddress(this.#links.addressOf(host, addresses))),
+      )
+    )
   }
 
   /** Call after the last phase. @returns lines for the user */
@@ -116,10 +163,21 @@ export class Setup {
       phase(
         `Complete the installation on ${describe(members, false)}`,
         async () => {
-          for (const host of members) await this.#join(host, { kind: 'complete', isSecure })
+          // A stopped agent comes first, because the other agents can restart only while the cluster can spare them.
+          for (const host of members.toSorted(
+            (one, other) => Number(one.isAgentRunning) - Number(other.isAgentRunning),
+          ))
+            await this.#join(host, { kind: 'complete', isSecure })
           if (!others.includes(seed)) await refresh(seed)
         },
         members.length > 0,
+      ),
+      phase(
+        `Let ${namesOf([...others, ...members])} admit ${namesOf(joiners)}, which restarts one agent at a time`,
+        async () => {
+          for (const member of [...others, ...members]) await changeAllowedSources(member, { added: this.#addresses })
+        },
+        this.#needsAdmission,
       ),
       phase(`Add ${describe(joiners)}`, () => this.#admit(joiners), joiners.length > 0),
     ].flat()
@@ -157,19 +215,24 @@ export class Setup {
       ...(movesAddress(entry) ? ['entry'] : []),
     ]
     const titleFor = (origin: string): string => `${origin}, and copy what is missing to ${namesOf(hosts)}`
+    const checkContainers = (): Promise<unknown> => inParallel(hosts, ({ machine }) => machine.checkContainers())
     if (seed.cluster) {
       const members = this.#all.filter(({ cluster }) => cluster)
-      return phase(titleFor("Take the members' images"), () =>
-        Promise.all([
+      return phase(titleFor("Take the members' images"), async () => {
+        await Promise.all([
           this.#laptop.copyFiles(seed, this.newHosts),
           this.#laptop.shareImages({ members, hosts, names, archive }),
-        ]),
-      )
+        ])
+        await checkContainers()
+      })
     }
     const release = this.#laptop.findRelease(archive)
     return phase(
       titleFor(archive ? 'Load the images of the archive' : 'Build the images on one host of each architecture'),
-      () => Promise.all([release.installFiles(this.newHosts), release.installImages(hosts, names)]),
+      async () => {
+        await Promise.all([release.installFiles(this.newHosts), release.installImages(hosts, names)])
+        await checkContainers()
+      },
     )
   }
 
@@ -178,8 +241,30 @@ export class Setup {
   }
 
   async #join(host: PlannedHost, request: JoinRequest): Promise<void> {
-    if (host.isEntry) await this.#addEntrySettings(host)
-    await host.machine.join(request, this.#startsTraefik(host) ? this.#plan.entry : undefined)
+    const { machine, settings, isEntry } = host
+    const allowFrom = this.#allowFrom ?? (host.cluster ? undefined : await this.#inheritedSources())
+    const formerOptions = settings.TRAEFIK_OPTIONS ?? ''
+    if (isEntry) await this.#addEntrySettings(host)
+    try {
+      await machine.join({ ...request, allowFrom }, this.#startsTraefik(host) ? this.#plan.entry : undefined)
+    } catch (error) {
+      // join.sh rolls back a Traefik that does not work, and would try the same options again in every later run.
+      if (isEntry && this.#traefikOptions !== undefined)
+        await machine.addSettings({ TRAEFIK_OPTIONS: formerOptions }).catch(() => {})
+      throw error
+    }
+  }
+
+  get #addresses(): string[] {
+    return this.#all.map((host) => this.#links.addressOf(host))
+  }
+
+  /** The ALLOW_FROM of a new host. Undefined for no list. */
+  async #inheritedSources(): Promise<string | undefined> {
+    const { seed, isSecure } = this.#plan
+    if (!seed.cluster) return undefined
+    const sources = withSources(seed.settings.ALLOW_FROM, { added: isSecure ? [] : this.#addresses })
+    return sources === '' || (await runsPreviousRelease(seed)) ? undefined : sources
   }
 
   async #admit(hosts: PlannedHost[]): Promise<void> {
@@ -207,7 +292,7 @@ export class Setup {
     return { way: 'direct', address: links.addressOf(host), memberAddress: links.addressOf(seed), isSecure, hasNetwork }
   }
 
-  /** No option of join.sh sets these keys. A member keeps its own image and options of Traefik. */
+  /** No option of join.sh sets these keys. Without an option, a member keeps its own image and options of Traefik. */
   async #addEntrySettings({ machine, settings, cluster }: PlannedHost): Promise<void> {
     const model = cluster ? undefined : [this.#plan.predecessor ?? [], this.#all].flat().find(runsTraefik)?.settings
     const wanted = {
@@ -216,6 +301,8 @@ export class Setup {
       [loadBalancerKey]: this.#plan.hasLoadBalancer ? 'yes' : '',
     }
     const missing = Object.entries(wanted).filter(([key, value]) => value && !settings[key])
-    if (missing.length > 0) await machine.addSettings(Object.fromEntries(missing))
+    const changes = Object.fromEntries(missing)
+    if (this.#traefikOptions !== undefined) changes.TRAEFIK_OPTIONS = this.#traefikOptions
+    if (Object.keys(changes).length > 0) await machine.addSettings(changes)
   }
 }

@@ -1,4 +1,4 @@
-/** Runs the installer's scripts on a host. A member's scripts may be of release 0.9.0, so the arguments use no later option. */
+/** Runs the installer's scripts on a host. A member's scripts may be of release 0.9.0, which lacks --allow-from. */
 import { printError } from 'registrator/print'
 import { type Command, command, when } from 'rollcall-installer/lib/command'
 import { fail } from 'rollcall-installer/lib/errors'
@@ -32,9 +32,15 @@ export async function runScript(
 
 /** With `-`, the script reads the join token from its input. */
 export function joinArguments(request: JoinRequest): Command {
+  const { allowFrom } = request
+  return command`${when(allowFrom !== undefined, '--allow-from', allowFrom || 'none')} ${goalArguments(request)}`
+}
+
+function goalArguments(request: JoinRequest): Command {
   if (request.kind === 'create')
     return command`${request.isInTunnel ? ['--tunnel'] : ['--secure', '--network']} --name ${request.name} --public-ip ${request.address}`
-  if (request.kind === 'complete') return command`${when(request.isSecure, '--secure')}`
+  if (request.kind === 'complete')
+    return command`${when(request.isSecure, '--secure')} ${request.address ? ['--public-ip', request.address] : []}`
   const { name, role, contact } = request
   const projects = role.projects === undefined ? [] : ['--projects', role.projects]
   const vote = role.votes === undefined ? [] : [role.votes ? '--vote' : '--no-vote']

@@ -3,13 +3,16 @@ import { printError } from 'registrator/print'
 import { lendTerminal } from 'rollcall-core/engine/activities'
 import type { PortProbe } from 'rollcall-installer/lib/blocked-ports'
 import { type Command, command, docker, when } from 'rollcall-installer/lib/command'
+import { containerPorts } from 'rollcall-installer/lib/container-ports'
 import type { EntrySettings } from 'rollcall-installer/lib/entry-settings'
+import { parseEnv, type Values, withValues } from 'rollcall-installer/lib/env-file'
 import type { JoinIpCheck } from 'rollcall-installer/lib/join-ip'
 import { savedTokenFile } from 'rollcall-installer/lib/programs'
 import type { AnswerTo, ArgumentsOf, Question } from 'rollcall-installer/lib/questions'
 import { hostTexts } from 'rollcall-installer/lib/scripts'
 import { lastLine, linesOf } from 'rollcall-installer/lib/text'
-import { imageKeys, sendEntrySettings } from 'rollcall-installer/remote/delivery'
+import { checkContainersStart } from 'rollcall-installer/remote/build-host'
+import { imageKeys, readRemoteFile, sendEntrySettings, writeRemoteFile } from 'rollcall-installer/remote/delivery'
 import {
   askAgent,
   checkRequirementsOn,
@@ -30,6 +33,15 @@ import { joinArguments, roleVariables, runScript } from './scripts.ts'
 import { ShellBackupDisk } from './shell-backup-disk.ts'
 
 const prepareCommand = (...args: string[]): Command => command`bash --norc -c ${hostTexts.prepare} prepare-host ${args}`
+
+function firewallOperands(change: FirewallChange, settings: Values): Command {
+  const tunnelPort = settings.NETWORK_PORT || '51820'
+  if (change.action === 'open')
+    return command`${when(change.web, '80,443/tcp')} ${when(change.tunnel, `${tunnelPort}/udp`)}`
+  if (change.action !== 'containers') return command`${when(change.action !== 'vrrp', tunnelPort)} ${change.peers}`
+  const { tcp, udp } = containerPorts(settings)
+  return change.ports === 'all' ? command`all` : command`${tcp}/tcp ${udp}/udp`
+}
 
 export class SshMachine implements HostMachine {
   readonly label: string
@@ -63,6 +75,10 @@ export class SshMachine implements HostMachine {
     return checkRequirementsOn(this.#host.machine, true)
   }
 
+  checkContainers(): Promise<void> {
+    return checkContainersStart(this.#host.machine, 'rollcall/registry')
+  }
+
   ask<Q extends Question>(question: Q, args: ArgumentsOf<Q>, token?: string): Promise<AnswerTo<Q> | undefined> {
     return askAgent(this.#host, question, args, token)
   }
@@ -94,21 +110,18 @@ export class SshMachine implements HostMachine {
 
   async changeFirewall(change: FirewallChange): Promise<void> {
     const { machine, name, settings, firewall } = this.#host
-    const tunnelPort = settings.NETWORK_PORT || '51820'
     await logIn(machine, { rootOption: `changing ${firewall} on ${name}`, askPassword: this.#askPassword })
-    const operands =
-      change.action === 'open'
-        ? command`${when(change.web, '80,443/tcp')} ${when(change.tunnel, `${tunnelPort}/udp`)}`
-        : command`${when(change.action !== 'vrrp', tunnelPort)} ${change.peers}`
     await this.#must(
       `change the rules of ${firewall}`,
-      command`bash --norc -c ${hostTexts.firewall} firewall ${firewall} ${change.action} ${operands}`,
+      command`bash --norc -c ${hostTexts.firewall} firewall ${firewall} ${change.action} ${firewallOperands(change, settings)}`,
     )
   }
 
   async addSettings(settings: Readonly<Record<string, string>>): Promise<void> {
-    const lines = Object.entries(settings).map(([key, value]) => `\n${key}='${value.replaceAll("'", "\\'")}'\n`)
-    await this.#must('save the settings', command`tee -a ${this.#host.folder}/compose/.env`, lines.join(''))
+    const path = `${this.#host.folder}/compose/.env`
+    const file = parseEnv(await readRemoteFile(this.#host, path), path)
+    const quoted = Object.entries(settings).map(([key, value]) => [key, `'${value.replaceAll("'", "\\'")}'`])
+    await writeRemoteFile(this.#host, path, '644', withValues(file, Object.fromEntries(quoted)))
   }
 
   async join(request: JoinRequest, entry?: EntrySettings): Promise<void> {
@@ -128,6 +141,10 @@ export class SshMachine implements HostMachine {
     const addition = settings.TRAEFIK === 'yes' && this.#host.cluster ? 'https' : 'traefik'
     const launcher = prepareCommand('switch-over', site.containers.join(' '), processes.join(' '), addition)
     await runScript(this.#host, 'join', command`--yes ${options}`, { launcher: command`env ${variables} ${launcher}` })
+  }
+
+  async stopAgent(): Promise<void> {
+    await this.#must('stop the agent', docker`stop ${this.#host.agent}`)
   }
 
   leave({ deletesData }: { deletesData: boolean }): Promise<void> {
