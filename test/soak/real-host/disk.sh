@@ -35,7 +35,10 @@ else
     ufw allow proto udp from "$host" to any port 8301,8302,51820
     ufw allow proto vrrp from "$host"
   done
-  for each in docker0 br-+ rollcall+; do ufw allow in on "$each"; done
+  for each in docker0 br-+ rollcall+; do
+    ufw allow in on "$each" proto tcp to any port 53,8500,8501,8653,8654,8655,8656
+    ufw allow in on "$each" proto udp to any port 53,8653,8654,8655,8656,33434
+  done
   # A ban lasts through the later suites, and never hits the test's own connections.
   printf '%s\n' '[DEFAULT]' 'bantime = -1' 'ignoreip = 10.0.77.0/24' >etc/fail2ban/jail.local
 fi
