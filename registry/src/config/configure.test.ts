@@ -20,7 +20,7 @@ describe('configuration of the agent', () => {
       serfLan: 8301,
       serfWan: 8302,
     })
-    assert.deepEqual([bind, advertise, clients], ['0.0.0.0', '10.0.77.22', ['127.0.0.1']])
+    assert.deepEqual([bind, advertise, clients], ['10.0.77.22', '10.0.77.22', ['127.0.0.1']])
     assert.deepEqual([datacenter, domain, server, nodeName], ['dc1', 'consul', false, 'host1'])
     assert.deepEqual([rest.leaveOnTerminate, rest.skipLeaveOnInterrupt], [true, false])
     assert.deepEqual([rest.rpcHold, rest.checkUpdateInterval, rest.retryInterval], [7000, 300_000, 30_000])
@@ -286,7 +286,7 @@ describe('configuration of the agent', () => {
     const two = fakeHost({}, ['10.0.0.1', '192.168.1.1'])
     assertMentions(errors('-data-dir=/d', two)[0], 'Multiple private IPv4 addresses found', '10.0.0.1', 'eth0')
     assert.equal(config('-data-dir=/d -bind=192.168.1.1', two).advertise, '192.168.1.1')
-    assert.equal(config('-data-dir=/d -advertise=10.0.0.1', two).bind, '0.0.0.0')
+    assert.equal(config('-data-dir=/d -advertise=10.0.0.1', two).bind, '10.0.0.1')
   })
 
   it('templates of addresses are filled in', () => {

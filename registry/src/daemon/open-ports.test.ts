@@ -11,7 +11,14 @@ describe('what the start says of open ports', () => {
   it('for programs on this host alone there is no warning', () => {
     const { lines, warning } = openPorts(config('-data-dir=/d'), ports, open)
     assert.equal(warning, undefined)
-    assertMentions(lines, '127.0.0.1:8500', '127.0.0.1:8600', '0.0.0.0:8301')
+    assertMentions(lines, '127.0.0.1:8500', '127.0.0.1:8600', '10.0.77.22:8301')
+    matchSnapshot(lines)
+  })
+
+  it('an agent that checks sources lists them, and does not warn', () => {
+    const checking = config('-data-dir=/d -server -client=0.0.0.0 -allow-from=203.0.113.0/24')
+    const { lines, warning } = openPorts(checking, ports, open)
+    assert.equal(warning, undefined)
     matchSnapshot(lines)
   })
 
@@ -20,7 +27,7 @@ describe('what the start says of open ports', () => {
     matchSnapshot(openPorts(all, ports, open).warning)
     const guarded = openPorts(all, ports, { policy: 'deny', hasDefaultToken: true, encrypted: true })
     assert.equal(guarded.warning, undefined)
-    assertMentions(guarded.lines, '0.0.0.0:8500', 'acl.tokens.default', '0.0.0.0:8600', '0.0.0.0:8300', 8301, 8302)
+    assertMentions(guarded.lines, '0.0.0.0:8500', 'acl.tokens.default', '0.0.0.0:8600', '10.0.77.22:8300', 8301, 8302)
     matchSnapshot(guarded.lines)
     assert.equal(openPorts(all, { ...ports, http: -1 }, open).warning, undefined)
   })

@@ -159,6 +159,10 @@ describe('an agent that checks sources', () => {
       assert.equal(await read(stranger, port), 403, `${port}`)
       assert.equal(await read(stranger, port, '/ui/'), 403, `${port}`)
     }
+    for (const port of [8300, 8301, 8302]) {
+      const { body } = await stranger.request(`http://${one.address}:${port}`, '--http0.9')
+      assert.doesNotMatch(body, /ALLOW_FROM/, `${port}`)
+    }
     const guess = JSON.stringify({ Secret: 'wrong', Node: 'stranger', PublicKey: 'key' })
     const guessed = await stranger.request(`https://${one.address}:8501/v1/rollcall/security/join`, '-d', guess)
     assertMentions(guessed.body, 'unknown join token')

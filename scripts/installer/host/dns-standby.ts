@@ -90,10 +90,12 @@ async function startStandby(
   const elapsed = stopwatch()
   // The host reaches a container at its own address, whichever ports are published. For no address, Docker 29 prints "invalid IP".
   const [address = ''] = wordsOf(inspect(agent, '{{range .NetworkSettings.Networks}}{{.IPAddress}} {{end}}'))
+  // The request comes from the network's gateway, which port 8500 refuses if HTTP_BIND is an IPv6 address.
+  const api = /^[\d.]+$/.test(address) ? `${address}:8400` : '127.0.0.1:8500'
   // The servers of a secured cluster require the certificate of this host.
   const hasIdentity = docker`exec -u 10001 ${agent} test -e /data/security/identity.json`.succeeds()
   const flags = command`${when(hasIdentity, '-data-dir=/data', '-token-file=/data/security/tokens/agent')}
-    -http-addr=${/^[\d.]+$/.test(address) ? address : '127.0.0.1'}:8500 -listen=${host.dnsBind}:${port}
+    -http-addr=${api} -listen=${host.dnsBind}:${port}
     ${when(hasBridge, `-listen-network=${host.dnsBind}:${networkPort}`)} -for=${standbyMinutes + 1}m`
   const log = docker`logs ${standbyContainer}`
   let failure = ''

@@ -5,6 +5,7 @@ import { agentAddress } from '../../client/node/connect.ts'
 import { within } from '../../config/addresses/address-filters.ts'
 import { hostAddresses } from '../../config/addresses/host-addresses.ts'
 import { readableText } from '../../config/readable-text.ts'
+import { refusesInternet } from '../../diagnosis/allowed-sources.ts'
 import { ageText } from '../../lib/age.ts'
 import { isPublicAddress } from '../../lib/ip.ts'
 import { agentLocation, isInContainer } from './agent-location.ts'
@@ -34,7 +35,7 @@ export const hostCheck: DoctorCheck = {
         ? []
         : judgeOpenApi(
             { ...httpSocket(context), own: ownAddresses(answer.self.DebugConfig) },
-            { needsTokens, stage: protection?.Stage },
+            { needsTokens, stage: protection?.Stage, checksSources: refusesInternet(answer.self.DebugConfig) },
             location.kind === 'container',
           )
     const without = openApi.some(({ status }) => status === 'warning') ? 'public-cluster' : ''
@@ -124,6 +125,7 @@ const ownAddresses = ({ AdvertiseAddrLAN, AdvertiseAddrWAN }: Record<string, unk
 
 interface SecurityState {
   needsTokens: boolean
+  checksSources?: boolean
   /** The stage of protection, from 0 (open) to 5 (tokens needed); undefined for another build, or without a leader. */
   stage: number | undefined
 }
@@ -133,15 +135,16 @@ const isLoopback = within(['127.0.0.0/8', '::1/128'])
 /** An open API is the default in a private network, and a fault where the internet reaches it. */
 export function judgeOpenApi(
   { port, hosts, own }: HttpSocket & { own: readonly string[] },
-  { needsTokens, stage = 0 }: SecurityState,
+  { needsTokens, stage = 0, checksSources = false }: SecurityState,
   isContained = false,
 ): Finding[] {
   if (needsTokens || stage >= 5) return []
   const reached = reachedAddresses(hosts, own)
   if (reached.length === 0) return []
-  const exposed = reached.filter(isPublicAddress)
+  const exposed = checksSources ? [] : reached.filter(isPublicAddress)
   const where = (exposed.length > 0 ? exposed : reached).join(', ')
-  const text = `anyone who can reach ${where} on port ${port} can read and change everything through the HTTP API`
+  const who = checksSources ? 'any private or allowed address that' : 'anyone who'
+  const text = `${who} can reach ${where} on port ${port} can read and change everything through the HTTP API`
   const elsewhere = isContained
     ? 'set HTTP_BIND in compose/.env to publish the port on a different address'
     : 'start the agent with -client=127.0.0.1 to accept local connections only'

@@ -208,6 +208,7 @@ describe('the checks of doctor', () => {
     assert.match(judgeOpenApi(open, unprotected, true)[0]?.advice ?? '', /HTTP_BIND/)
     assert.match(judgeOpenApi(open, { ...unprotected, stage: 4 })[0]?.advice ?? '', /-require-tokens/)
     assert.deepEqual(judgeOpenApi(open, { ...unprotected, stage: 5 }), [])
+    assert.deepEqual(statuses(judgeOpenApi(open, { ...unprotected, checksSources: true })), ['ok'])
     assert.deepEqual(judgeOpenApi(open, { ...unprotected, needsTokens: true }), [])
     assert.deepEqual(judgeOpenApi({ ...open, hosts: ['127.0.0.1', '::1'] }, unprotected), [])
     const own = ['10.0.0.1', '172.31.0.1', '192.168.1.1', '100.64.0.1', '169.254.0.1', 'fd00::1', 'fe80::1']

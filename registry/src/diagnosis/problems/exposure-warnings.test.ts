@@ -40,6 +40,19 @@ describe('ports on a public address', () => {
     assert.deepEqual(warnings(), [])
   })
 
+  it('are only unencrypted if the agent checks sources, unless the agent allows everybody', () => {
+    const node = { ...reader.node.node, id: '', name: 'vps', address: '203.0.113.10' }
+    reader.register({ name: 'vps' })
+    reader.node.apply({ type: 'catalog.register', node, checks: [] })
+    const warningsWith = (AllowFrom: string[]) =>
+      exposureWarnings(
+        { acl: reader.api.acl, view: reader.api.view, configuration: () => ({ AllowFrom }) },
+        completed(clusterStateSteps(reader.api)),
+      ).map(({ detail }) => plainText(detail))
+    matchSnapshot(warningsWith([]))
+    assertMentions(warningsWith(['0.0.0.0/0']), 'anyone on the internet', '203.0.113.10')
+  })
+
   it("do not bypass ufw in the host's network", () => {
     report(publicApiKind, '203.0.113.10', { network: 'host' })
     assertMentions(warnings(), 'ufw')
