@@ -94,8 +94,9 @@ describe('the rotation of the keys of mirrors and receivers', function () {
     assert.deepEqual(bench.starts, [])
 
     bench.cutPower('host1')
-    await bench.untilRoles('host2 host3 armed')
+    await bench.untilRoles('host2 host3 unarmed')
     assert.equal(bench.stored, 'rotated rotated')
+    await bench.expect('backup now shop')
   })
 
   it('replaces the keys once for each rotation', async () => {

@@ -6,7 +6,7 @@ import { basename, join } from 'node:path'
 import type { ResticSnapshot } from 'rollcall-core/model/backups/snapshots'
 import { htpasswdHash } from 'rollcall-recovery/host/recovery-files'
 import type { RestServerSettings, StartRestServer } from 'rollcall-recovery/restic/rest-server'
-import type { Repository, Restic, Upload } from 'rollcall-recovery/restic/restic'
+import type { PasswordSearch, Repository, Restic, Upload } from 'rollcall-recovery/restic/restic'
 import { runProgram } from 'rollcall-recovery/system/programs'
 import { put } from './file-site.ts'
 
@@ -57,9 +57,16 @@ export class ResticDouble implements Restic {
   async prepare(repository: Repository): Promise<string> {
     const path = await this.#open('prepare', repository)
     fs.mkdirSync(`${path}/snapshots`, { recursive: true })
-    fs.writeFileSync(`${path}/password`, repository.password)
+    if (!fs.existsSync(`${path}/password`)) fs.writeFileSync(`${path}/password`, repository.password)
     if (!fs.existsSync(`${path}/config`)) fs.writeFileSync(`${path}/config`, randomBytes(32).toString('hex'))
     return fs.readFileSync(`${path}/config`, 'utf8')
+  }
+
+  /** Neither listed in `calls` nor intercepted. */
+  async findPassword(repository: Repository): Promise<PasswordSearch> {
+    const path = this.#locate('findPassword', repository)
+    if (!fs.existsSync(`${path}/config`)) return { exists: false }
+    return { exists: true, password: matchingPassword(path, repository) }
   }
 
   /** Neither listed in `calls` nor intercepted. */
@@ -194,7 +201,14 @@ export class ResticDouble implements Restic {
     return this.#pathOf(operation, repository)
   }
 
-  #pathOf(operation: string, { title, url, password, environment = {} }: Repository): string {
+  #pathOf(operation: string, repository: Repository): string {
+    const path = this.#locate(operation, repository)
+    if (fs.existsSync(`${path}/password`) && matchingPassword(path, repository) === undefined)
+      throw new Error(`the backup password does not open the repository on ${repository.title}`)
+    return path
+  }
+
+  #locate(operation: string, { title, url, environment = {} }: Repository): string {
     let path = url.startsWith('/') ? url : join(this.#directory, encodeURIComponent(url))
     const [, address = '', name = ''] = /^rest:http:\/\/(.*?)\/(.*)\/$/.exec(url) ?? []
     if (address) {
@@ -209,11 +223,12 @@ export class ResticDouble implements Restic {
         throw new Error(`the disk of ${title} is full`)
       path = `${server.directory}/${name}`
     }
-    if (fs.existsSync(`${path}/password`) && fs.readFileSync(`${path}/password`, 'utf8') !== password)
-      throw new Error(`the backup password does not open the repository on ${title}`)
     return path
   }
 }
+
+const matchingPassword = (path: string, { password, earlierPasswords = [] }: Repository): string | undefined =>
+  [password, ...earlierPasswords].find((each) => each === fs.readFileSync(`${path}/password`, 'utf8'))
 
 const entriesOf = (path: string): string[] => (fs.existsSync(path) ? fs.readdirSync(path) : [])
 

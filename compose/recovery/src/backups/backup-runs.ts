@@ -7,7 +7,7 @@ import { messageOf } from 'rollcall-core/model/errors'
 import { SerialQueues } from 'rollcall-core/model/serial-queues'
 import type { RecoveryContext } from '../host/context.ts'
 import type { BackupOutcome } from '../host/control.ts'
-import { addToIndex, hasLocalRepository, localRepository } from '../host/repositories.ts'
+import { addToIndex, hasLocalRepository, localRepository, snapshotsIn } from '../host/repositories.ts'
 import { NoRoomForCopy, type Stagings } from '../staging/staging.ts'
 import type { UploadTask } from '../tasks/backup-tasks.ts'
 import { DirectReadings } from '../tasks/direct-readings.ts'
@@ -151,10 +151,8 @@ export class BackupRuns {
     const model = hasModel ? localRepository(this.#context, task) : undefined
     const repositoryId = await this.#queues.run(`open ${target}`, () => restic.prepare(task.repository(), model))
     const { repositoryId: knownId = repositoryId } = this.#history.stateOf(repositoryKey)
-    this.#history.note(repositoryKey, {
-      repositoryId,
-      ...(knownId !== repositoryId && { hasVanished: true, isIndexed: false }),
-    })
+    const hasVanished = knownId !== repositoryId && !(await this.#isReencrypted(task))
+    this.#history.note(repositoryKey, { repositoryId, ...(hasVanished && { hasVanished, isIndexed: false }) })
     if (isFurtherTarget && !this.#history.stateOf(repositoryKey).isIndexed)
       await this.#queues
         .run(`open ${target}`, () => addToIndex(this.#context, target, task))
@@ -162,6 +160,15 @@ export class BackupRuns {
           () => this.#history.note(repositoryKey, { isIndexed: true }),
           (error) => log('warn', `cannot add ${repositoryNameOf(task)} to the index on ${target}: ${messageOf(error)}`),
         )
+  }
+
+  /** A receiver's copy for a new password has another ID, but still has the last backup. */
+  async #isReencrypted(task: UploadTask): Promise<boolean> {
+    const repository = task.repository()
+    if (!repository.earlierPasswords) return false
+    const { latestAt = Infinity } = this.#history.stateOf(task.repositoryKey)
+    // The time of a snapshot is rounded down.
+    return (await snapshotsIn(this.#context, repository)).some(({ at }) => at + 1000 > latestAt)
   }
 
   /** Waits for the first repository of each service that works. A service is not frozen if all of its repositories fail. */

@@ -38,17 +38,19 @@ import { type DataItem, dataItemsOf, usersOf } from '../data/data-items.ts'
 import { retireContainers } from '../data/old-data.ts'
 import { type DownloadedItem, onlyEntryOf, RestoredData } from '../data/restored-data.ts'
 import { mergeHistory } from '../histories/history-merge.ts'
+import { reencryptionOperations } from '../histories/reencryption.ts'
 import type { RecoveryContext } from '../host/context.ts'
 import { askProcess } from '../host/control.ts'
 import { withHostLock } from '../host/host-lock.ts'
 import { MirrorRecords } from '../host/mirror-records.ts'
 import { htpasswdHash, pathBelow, readable, type Uploader } from '../host/recovery-files.ts'
 import {
+  findTargetPasswords,
   furtherRepository,
+  hostPasswordsOf,
   indexedNames,
   indexName,
   repositoryAt,
-  requireSettings,
   snapshotsIn,
   testLocks,
 } from '../host/repositories.ts'
@@ -71,6 +73,7 @@ import { ReadLocks } from '../upkeep/read-locks.ts'
 export type RecoveryOperations = ReturnType<typeof planOperations> &
   ReturnType<typeof restoreOperations> &
   ReturnType<typeof removalOperations> &
+  ReturnType<typeof reencryptionOperations> &
   ReturnType<typeof leftoverOperations>
 
 /** Starts and stops the recovery process of this host. */
@@ -94,6 +97,7 @@ export async function serveRecovery(
     ...planOperations(context, process),
     ...restoreOperations(channel, context, restored, servers, locks),
     ...removalOperations(context),
+    ...reencryptionOperations(context),
     ...leftoverOperations(context),
   }
   const withProgress = async (request: CallRequest): Promise<Reply> => {
@@ -141,7 +145,8 @@ function planOperations(context: RecoveryContext, process: ProcessControl) {
     readSettings: () => readable(() => files.settings()) ?? null,
     writeSettings: locked(async (settings: BackupSettings) => {
       const present = readable(() => files.settings())
-      if (present?.password === settings.password && present.version >= settings.version) return
+      const knowsPassword = [present?.password, ...(present?.earlierPasswords ?? [])].includes(settings.password)
+      if (present && knowsPassword && present.version >= settings.version) return
       files.saveSettings(settings)
       if (files.projects().length > 0) await reconcileProcess()
     }),
@@ -151,6 +156,8 @@ function planOperations(context: RecoveryContext, process: ProcessControl) {
       await restic.prepare(furtherRepository(files, target, indexName, knownHosts))
       return fs.readFileSync(knownHosts, 'utf8')
     },
+    findTargetPasswords: (target: FurtherTarget, candidates: readonly string[], knownCount: number) =>
+      findTargetPasswords(context, target, candidates, knownCount),
     testLocks: (target: FurtherTarget) => testLocks(context, target),
     /** Writes nothing to the target. @returns the server's keys, and the number of repositories in the target's index */
     async testReadOnlyTarget(target: FurtherTarget): Promise<{ knownHosts: string; count: number }> {
@@ -257,7 +264,7 @@ function restoreOperations(
       })
       servers.push(server)
       const url = `rest:http://${address}:${server.port}/${user}/`
-      return { kind: 'host', name: host, url, user, secret, password: requireSettings(context).password }
+      return { kind: 'host', name: host, url, user, secret, ...hostPasswordsOf(context) }
     },
     networks: (project: string) => readable(() => files.networks(project)) ?? [],
     locate: (containers: readonly MountList[], volumes: readonly InspectedVolume[]) =>

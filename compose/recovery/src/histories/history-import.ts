@@ -25,7 +25,6 @@ import {
 
 interface ImportRequest {
   set: DataSet
-  /** Has the password of this host's repositories. */
   source: Repository
   /** The size of the source. */
   bytes: number
@@ -42,7 +41,7 @@ interface ImportRequest {
 class DiskShortage extends Error {}
 
 /** An import leaves this part of the usable space to the uploads. */
-const spareShare = 0.1
+export const spareShare = 0.1
 const watchInterval: Millis = 500
 
 /** Resolves when the repository has each offered snapshot, and restic has read all its data. */
@@ -83,9 +82,9 @@ async function copyAndVerify(context: RecoveryContext, request: ImportRequest): 
     const present = new Set((await restic.list(repository)).map(fingerprintOf))
     return offer.snapshots.filter(({ fingerprint }) => !present.has(fingerprint))
   }
-  const missing = await missingSnapshots()
+  const missingIds = (await missingSnapshots()).map(({ id }) => id)
   try {
-    if (missing.length > 0) await copyWhileRoomLasts(context, request, missing)
+    if (missingIds.length > 0) await copyWhileRoomLasts(context, repository, request, missingIds)
   } finally {
     await restoreArrivals(context, request)
   }
@@ -103,13 +102,12 @@ async function copyAndVerify(context: RecoveryContext, request: ImportRequest): 
 }
 
 /** Only the copy shows how much data the two repositories share. */
-async function copyWhileRoomLasts(
-  context: RecoveryContext,
-  { set, source, bytes, refusesUploads, signal, onProgress }: ImportRequest,
-  missing: readonly OfferedSnapshot[],
+export async function copyWhileRoomLasts(
+  { restic, host, usableSpace }: RecoveryContext,
+  repository: Repository,
+  { source, bytes, refusesUploads, signal, onProgress }: Omit<ImportRequest, 'set' | 'offer' | 'receivedAt'>,
+  ids: readonly string[],
 ): Promise<void> {
-  const { restic, host, usableSpace } = context
-  const repository = localRepository(context, set)
   const room = usableSpace(repository.url)
   const spare = room * spareShare
   const noRoom = `${host} has ${sizeText(room)} of room, and the history takes up to ${sizeText(bytes)}. Free some space there`
@@ -120,14 +118,13 @@ async function copyWhileRoomLasts(
   const watch = (): void => {
     try {
       if (isShort()) shortage.abort(new DiskShortage(noRoom))
-      const count = Math.min(missing.length, snapshotIdsIn(repository).length - countBefore)
-      onProgress?.(`${count} of ${missing.length} backups copied to ${host}`)
+      const count = Math.min(ids.length, snapshotIdsIn(repository).length - countBefore)
+      onProgress?.(`${count} of ${ids.length} backups copied to ${host}`)
     } catch (error) {
       shortage.abort(error)
     }
   }
   const timer = setInterval(watch, watchInterval)
-  const ids = missing.map(({ id }) => id)
   await restic
     .copy(repository, source, ids, AbortSignal.any(signal ? [signal, shortage.signal] : [shortage.signal]))
     .catch((error) => {

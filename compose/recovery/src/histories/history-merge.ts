@@ -10,9 +10,13 @@ import { directorySize } from '../upkeep/directory-size.ts'
 import { importHistory } from './history-import.ts'
 import { offerOf } from './history-offer.ts'
 
-/** Keeps the copied repository after a failure. */
-export async function mergeHistory(context: RecoveryContext, set: DataSet): Promise<void> {
-  const source = { ...localRepository(context, set), url: `${context.files.repositories}/${copiedRepository}` }
+/** Keeps the copied repository after a failure. @param url the path of the copied repository */
+export async function mergeHistory(
+  context: RecoveryContext,
+  set: DataSet,
+  url = `${context.files.repositories}/${copiedRepository}`,
+): Promise<void> {
+  const source = { ...localRepository(context, set), url }
   // This host has not seen the time pass, so nothing has expired.
   const { offer } = await offerOf(context, source, { cluster: undefined, keepFor: defaultKeepFor, ageOf: () => 0 })
   await importHistory(context, { set, source, bytes: await directorySize(source.url), offer, receivedAt: offer.now })

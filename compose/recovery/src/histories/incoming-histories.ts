@@ -2,7 +2,7 @@
 import { type DataSet, dataSetNamed } from 'rollcall-core/model/backups/recovery-plan'
 import { SerialQueues } from 'rollcall-core/model/serial-queues'
 import type { RecoveryContext } from '../host/context.ts'
-import { requireSettings } from '../host/repositories.ts'
+import { hostPasswordsOf } from '../host/repositories.ts'
 import { importHistory } from './history-import.ts'
 import { type HistoryRequest, listenForRequests, type Transfer } from './history-protocol.ts'
 
@@ -45,7 +45,7 @@ export class IncomingHistories {
     const source = {
       title: holder,
       url: `rest:http://${server.address}:${server.port}/${name}/`,
-      password: requireSettings(context).password,
+      ...hostPasswordsOf(context),
       environment: { RESTIC_REST_USERNAME: name, RESTIC_REST_PASSWORD: server.secret },
     }
     const controller = new AbortController()

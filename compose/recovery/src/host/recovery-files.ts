@@ -31,6 +31,7 @@ const networksSchema = z.object({ networks: z.array(z.object({ Name: text })) })
 const settingsSchema = z.object({
   version: z.number(),
   password: text,
+  earlierPasswords: z.optional(z.array(text)),
   targets: z.array(z.object({ url: text, password: text, environment: z.record(text, text) })),
 })
 

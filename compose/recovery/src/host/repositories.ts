@@ -7,11 +7,17 @@ import type {
   BackupSource,
   DataSet,
   FurtherTarget,
+  HostPasswords,
 } from 'rollcall-core/model/backups/recovery-plan'
 import { dataSetNamed, readableTargets, repositoryNameOf } from 'rollcall-core/model/backups/recovery-plan'
 import { type Snapshot, snapshotOf } from 'rollcall-core/model/backups/snapshots'
+import {
+  directoryUrlOf,
+  earlierDirectoriesOf,
+  presentDirectoryOf,
+} from 'rollcall-core/model/backups/target-directories'
 import { restServerPort } from '../restic/rest-server.ts'
-import type { Repository } from '../restic/restic.ts'
+import type { PasswordSearch, Repository } from '../restic/restic.ts'
 import { isLocal } from '../restic/restic-process.ts'
 import type { RecoveryContext } from './context.ts'
 import type { RecoveryFiles } from './recovery-files.ts'
@@ -22,18 +28,33 @@ export function requireSettings({ files, host }: RecoveryContext): BackupSetting
   throw new Error(`${host} lacks the backup password. Run "docker rollcall backup now" for the project`)
 }
 
+export function hostPasswordsOf(context: RecoveryContext): HostPasswords {
+  const { password, earlierPasswords } = requireSettings(context)
+  return { password, ...(earlierPasswords && { earlierPasswords }) }
+}
+
+/** Where new backups go. */
+export const presentTargetsOf = (context: RecoveryContext): FurtherTarget[] =>
+  requireSettings(context).targets.map(presentDirectoryOf)
+
+/** The repositories of the same data with earlier passwords. @param url of one of the `presentTargetsOf` */
+export const earlierRepositoriesAt = (context: RecoveryContext, url: string, set: DataSet): Repository[] =>
+  requireSettings(context)
+    .targets.filter((target) => presentDirectoryOf(target).url === url)
+    .flatMap(earlierDirectoriesOf)
+    .map((directory) => furtherRepository(context.files, directory, repositoryNameOf(set)))
+
 export const localRepository = (context: RecoveryContext, set: DataSet): Repository => ({
   title: context.host,
   url: `${context.files.repositories}/${repositoryNameOf(set)}`,
-  password: requireSettings(context).password,
+  ...hostPasswordsOf(context),
 })
 
 /** The receiver comes first. */
 export function repositoriesOf(context: RecoveryContext, job: BackupJob): Repository[] {
   const { files } = context
-  const { password, targets } = requireSettings(context)
   const user = repositoryNameOf(job)
-  const further = targets.map((target) => furtherRepository(files, target, user))
+  const further = presentTargetsOf(context).map((target) => furtherRepository(files, target, user))
   if (job.receiver === undefined) return further
   const { name, address } = job.receiver
   const url = `rest:http://${address}:${restServerPort}/${user}/`
@@ -44,7 +65,7 @@ export function repositoriesOf(context: RecoveryContext, job: BackupJob): Reposi
       url,
       user,
       secret: files.uploadSecret({ ...job, epoch: job.secretEpoch ?? job.epoch }).secret,
-      password,
+      ...hostPasswordsOf(context),
     }),
     ...further,
   ]
@@ -125,8 +146,32 @@ export function testLocks({ files, restic }: RecoveryContext, target: FurtherTar
   return restic.testLocks(furtherRepository(files, target, indexName))
 }
 
-function restRepository({ name, url, user, secret, password }: BackupSource & { kind: 'host' }): Repository {
-  return { title: name, url, password, environment: { RESTIC_REST_USERNAME: user, RESTIC_REST_PASSWORD: secret } }
+/**
+ * The user may have deleted an earlier directory, so a missing directory ends the search only if the directory is neither the first nor known.
+ * @param knownCount the number of directories that the settings have
+ * @returns an entry for each directory up to the last that exists
+ */
+export async function findTargetPasswords(
+  { files, restic }: RecoveryContext,
+  target: FurtherTarget,
+  candidates: readonly string[],
+  knownCount: number,
+): Promise<PasswordSearch[]> {
+  const knownHosts = files.writeText('ssh/new-host', '')
+  const earlierPasswords = candidates.filter((each) => each !== target.password)
+  const found: PasswordSearch[] = []
+  while (found.length < Math.max(2, knownCount + 1) || found.at(-1)?.exists) {
+    const url = directoryUrlOf(target.url, found.length)
+    const index = furtherRepository(files, { ...target, url }, indexName, knownHosts)
+    found.push(await restic.findPassword({ ...index, earlierPasswords }))
+  }
+  return found.slice(0, found.findLastIndex(({ exists }) => exists) + 1)
+}
+
+function restRepository(source: BackupSource & { kind: 'host' }): Repository {
+  const { name, url, user, secret, password, earlierPasswords } = source
+  const environment = { RESTIC_REST_USERNAME: user, RESTIC_REST_PASSWORD: secret }
+  return { title: name, url, password, ...(earlierPasswords && { earlierPasswords }), environment }
 }
 
 /** @param knownHostsFile lets ssh accept the server's key, and add the key to this file */

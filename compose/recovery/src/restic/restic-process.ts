@@ -12,6 +12,8 @@ export interface Repository {
   title: string
   url: string
   password: string
+  /** Tried in turn if `password` does not open the repository. A new repository never gets one of these. */
+  earlierPasswords?: readonly string[] | undefined
   environment?: Record<string, string>
   options?: string[]
   /** Whether the user has asked that nothing is deleted there, except for locks. */

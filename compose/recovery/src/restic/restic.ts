@@ -44,18 +44,25 @@ export interface Deletion {
   mayDropIndex?: boolean
 }
 
+export interface PasswordSearch {
+  exists: boolean
+  /** Undefined unless one of the repository's passwords opens it. */
+  password?: string | undefined
+}
+
 export interface Restic {
   /**
    * Creates the repository unless it exists.
-   * @param model a repository with the same password. The new repository divides files in the same way, so copied snapshots share its data
+   * @param model the new repository divides files as this repository does, so copied snapshots share its data
    * @returns the ID of the repository
    */
   prepare(repository: Repository, model?: Repository): Promise<string>
+  findPassword(repository: Repository): Promise<PasswordSearch>
   /** Whether a receiving host says that the repository does not exist. Starts no process, and never fails. */
   isMissing(repository: Repository): Promise<boolean>
   /** Creates no snapshot unless all files were read. Skips a file whose inode, size, mtime and ctime are unchanged. */
   upload(repository: Repository, upload: Upload): Promise<void>
-  /** Adds these snapshots of a repository with the same password to a local repository, under new IDs. Skips those that were copied before. */
+  /** Adds these snapshots of another repository to a local repository, under new IDs. Skips those that were copied before. */
   copy(repository: Repository, source: Repository, ids: readonly string[], signal?: AbortSignal): Promise<void>
   /** Empty if the repository does not exist. */
   list(repository: Repository): Promise<ResticSnapshot[]>
@@ -119,11 +126,25 @@ export class ResticProgram implements Restic {
 
   async prepare(repository: Repository, model?: Repository): Promise<string> {
     const init = (): Promise<string> => this.#request(repository, ['init', '--json'])
-    const create = (): Promise<string> =>
-      model
-        ? this.#request(withSource(repository, model), ['init', '--json', '--copy-chunker-params']).catch(init)
-        : init()
+    const initLike = async (source: Repository): Promise<string> =>
+      this.#request(withSource(repository, await this.#withOnePassword(source)), [
+        'init',
+        '--json',
+        '--copy-chunker-params',
+      ])
+    const create = (): Promise<string> => (model ? initLike(model).catch(init) : init())
     return JSON.parse(await this.#request(repository, ['cat', 'config']).catch(onFailure('missing', create))).id
+  }
+
+  async findPassword({ earlierPasswords = [], ...repository }: Repository): Promise<PasswordSearch> {
+    for (const password of [repository.password, ...earlierPasswords]) {
+      const search = await this.#request({ ...repository, password }, ['cat', 'config'])
+        .then((): PasswordSearch => ({ exists: true, password }))
+        .catch(onFailure('missing', (): PasswordSearch => ({ exists: false })))
+        .catch(onFailure('wrongPassword', () => undefined))
+      if (search) return search
+    }
+    return { exists: true }
   }
 
   async isMissing(repository: Repository): Promise<boolean> {
@@ -147,10 +168,9 @@ export class ResticProgram implements Restic {
 
   /** `--no-lock` applies only to the source, whose disk may be full. */
   async copy(repository: Repository, source: Repository, ids: readonly string[], signal?: AbortSignal): Promise<void> {
+    const both = withSource(repository, await this.#withOnePassword(source))
     for (let at = 0; at < ids.length; at += idsPerRun)
-      await this.#change(withSource(repository, source), ['copy', '--no-lock', ...ids.slice(at, at + idsPerRun)], {
-        signal,
-      })
+      await this.#change(both, ['copy', '--no-lock', ...ids.slice(at, at + idsPerRun)], { signal })
   }
 
   async list(repository: Repository): Promise<ResticSnapshot[]> {
@@ -168,7 +188,7 @@ export class ResticProgram implements Restic {
   }
 
   async *archive(repository: Repository, id: string): AsyncIterable<Buffer> {
-    const { child, success } = this.#start(repository, ['dump', ...reading, id, '/'], {})
+    const { child, success } = this.#start(await this.#withOnePassword(repository), ['dump', ...reading, id, '/'], {})
     try {
       yield* child.stdout
       await success
@@ -187,7 +207,7 @@ export class ResticProgram implements Restic {
   }
 
   async hasDuplicates(repository: Repository): Promise<boolean> {
-    const { child, success } = this.#start(repository, [...reading, 'list', 'blobs'], {})
+    const { child, success } = this.#start(await this.#withOnePassword(repository), [...reading, 'list', 'blobs'], {})
     // The first 52 bits of each ID take little memory, and a false alarm is harmless.
     const prefixes: number[] = []
     for await (const line of createInterface({ input: child.stdout }))
@@ -280,7 +300,18 @@ export class ResticProgram implements Restic {
 
   async #run(repository: Repository, args: readonly string[], options: Partial<RunOptions> = {}): Promise<string> {
     const { child, success } = this.#start(repository, args, options)
-    return (await Promise.all([text(child.stdout), success]))[0]
+    const output = Promise.all([text(child.stdout), success]).then(([stdout]) => stdout)
+    const [password, ...earlierPasswords] = repository.earlierPasswords ?? []
+    if (password === undefined) return output
+    const retry = (): Promise<string> => this.#run({ ...repository, password, earlierPasswords }, args, options)
+    return output.catch(onFailure('wrongPassword', retry))
+  }
+
+  /** For a run that cannot be repeated with the next password. */
+  async #withOnePassword(repository: Repository): Promise<Repository> {
+    if (!repository.earlierPasswords?.length) return repository
+    const { password = repository.password } = await this.findPassword(repository)
+    return { ...repository, password, earlierPasswords: [] }
   }
 
   #start(repository: Repository, args: readonly string[], options: Partial<RunOptions>): ResticRun {

@@ -8,7 +8,7 @@ import {
   repositoryNameOf,
 } from 'rollcall-core/model/backups/recovery-plan'
 import type { RecoveryContext } from '../host/context.ts'
-import { repositoriesOf, requireSettings } from '../host/repositories.ts'
+import { presentTargetsOf, repositoriesOf } from '../host/repositories.ts'
 import type { Repository } from '../restic/restic.ts'
 
 export interface Task extends DataSet {
@@ -53,7 +53,7 @@ export function uploadsOf(context: RecoveryContext, job: BackupJob): UploadTask[
   })
   try {
     const repositories = repositoriesOf(context, job)
-    const { targets } = requireSettings(context)
+    const targets = presentTargetsOf(context)
     if (repositories.length > 0)
       return repositories.map((each) => uploadTo(each.title, intervalAt(each.title, job, targets), () => each))
     throw new Error('the backup has no target. Add a host to the cluster, or run "docker rollcall backup target URL"')

@@ -5,6 +5,7 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { closeSync, existsSync, openSync } from 'node:fs'
+import { basename } from 'node:path'
 import { type DataSet, repositoryNameOf } from 'rollcall-core/model/backups/recovery-plan'
 import type { RecoveryFiles } from '../host/recovery-files.ts'
 
@@ -22,16 +23,22 @@ export async function lockRepository(
   set: DataSet,
   purpose: 'read' | 'delete',
 ): Promise<RepositoryLock> {
-  return (await lock(files, set, [purpose === 'read' ? '--shared' : '--exclusive'])) as RepositoryLock
+  return (await lock(directoryOf(files, set), [purpose === 'read' ? '--shared' : '--exclusive'])) as RepositoryLock
 }
 
 /** The lock for `delete`. Undefined while another process has a lock. */
 export const lockIdleRepository = (files: RecoveryFiles, set: DataSet): Promise<RepositoryLock | undefined> =>
-  lock(files, set, ['--exclusive', '--nonblock', `--conflict-exit-code=${busyStatus}`])
+  lock(directoryOf(files, set), ['--exclusive', '--nonblock', `--conflict-exit-code=${busyStatus}`])
+
+/** Lets one process at a time copy a repository for a new password. Waits for the lock. */
+export async function lockReencryption(files: RecoveryFiles): Promise<RepositoryLock> {
+  return (await lock(files.folder('reencryption'), ['--exclusive'])) as RepositoryLock
+}
+
+const directoryOf = (files: RecoveryFiles, set: DataSet): string => `${files.repositories}/${repositoryNameOf(set)}`
 
 /** The lock belongs to the open directory, so it outlasts `flock`, and ends if this process is killed. */
-async function lock(files: RecoveryFiles, set: DataSet, options: string[]): Promise<RepositoryLock | undefined> {
-  const directory = `${files.repositories}/${repositoryNameOf(set)}`
+async function lock(directory: string, options: string[]): Promise<RepositoryLock | undefined> {
   if (!existsSync(directory)) return lockWith(() => {})
   const descriptor = openSync(directory, 'r')
   const release = (): void => closeSync(descriptor)
@@ -40,5 +47,5 @@ async function lock(files: RecoveryFiles, set: DataSet, options: string[]): Prom
   if (status === 0) return lockWith(release)
   release()
   if (status === busyStatus) return undefined
-  throw new Error(`cannot lock the repository ${repositoryNameOf(set)}: flock has ended with ${status}`)
+  throw new Error(`cannot lock the repository ${basename(directory)}: flock has ended with ${status}`)
 }

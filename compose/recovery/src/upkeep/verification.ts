@@ -1,10 +1,10 @@
 /** Verifies a repository. Also prunes a further target, but only if it is intact. `Thinning` prunes the repositories on this host. */
 import { repositoryNameOf } from 'rollcall-core/model/backups/recovery-plan'
-import { arrivalOf, inOrderOfArrival, retentionOf } from 'rollcall-core/model/backups/retention'
+import { arrivalOf, inOrderOfArrival, type RetentionFacts, retentionOf } from 'rollcall-core/model/backups/retention'
 import type { Snapshot } from 'rollcall-core/model/backups/snapshots'
 import { messageOf } from 'rollcall-core/model/errors'
 import type { RecoveryContext } from '../host/context.ts'
-import { hasLocalRepository, snapshotsIn } from '../host/repositories.ts'
+import { earlierRepositoriesAt, hasLocalRepository, snapshotsIn } from '../host/repositories.ts'
 import type { Task } from '../tasks/backup-tasks.ts'
 import type { TaskHistory } from '../tasks/task-history.ts'
 import type { BackupClock } from './backup-clock.ts'
@@ -70,20 +70,48 @@ export async function verifyFurtherTarget(
     }
     const part = `${(Math.floor(at / interval) % verifiedParts) + 1}/${verifiedParts}`
     await verify(context, history, task, inOrderOfArrival(snapshots, clock.read()), part)
-    const { expired } = retentionOf(snapshots, {
+    const facts = {
       cluster: files.settings()?.cluster,
       keepFor: keepForOf(files, task.project),
       ageOf: clock.read(),
       verifiedId: history.stateOf(key).verifiedId,
-    })
+    }
+    const { expired } = retentionOf(snapshots, facts)
     await prune(expired)
     const kept = snapshots.filter((each) => repository.isAppendOnly || !expired.includes(each))
+    kept.push(...(await thinEarlierRepositories(context, task, kept, facts, part)))
     history.note(key, { oldestAt: Math.min(...kept.map(arrivalOf)) })
     history.record(key, at, '')
     log('info', `verified ${repositoryNameOf(task)} on ${target}`)
   } catch (error) {
     recordFailure(context, history, task, error)
   }
+}
+
+/**
+ * The repositories with earlier passwords get no new backups, so their snapshots expire as if the target had only one repository. They
+ * displace no snapshot of the present repository, because a former host may still be able to add to them.
+ * @param present the snapshots of the present repository
+ * @returns the earlier snapshots that stay
+ */
+async function thinEarlierRepositories(
+  context: RecoveryContext,
+  task: Task,
+  present: readonly Snapshot[],
+  facts: RetentionFacts,
+  part: string,
+): Promise<Snapshot[]> {
+  const { restic } = context
+  const kept: Snapshot[] = []
+  for (const repository of earlierRepositoriesAt(context, task.target, task).reverse()) {
+    const snapshots = await snapshotsIn(context, repository)
+    const { expired } = retentionOf([...snapshots, ...kept, ...present], facts)
+    const ids = repository.isAppendOnly ? [] : snapshots.flatMap((each) => (expired.includes(each) ? each.id : []))
+    if (snapshots.length > 0) await restic.verify(repository, part)
+    if (ids.length > 0) await restic.prune(repository, ids)
+    kept.push(...snapshots.filter(({ id }) => !ids.includes(id)))
+  }
+  return kept
 }
 
 /** @param snapshots in the order of their arrival */

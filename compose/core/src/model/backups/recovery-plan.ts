@@ -5,6 +5,7 @@
 import type { Millis } from 'registry/model'
 import type { HostDataModes } from '../data-modes.ts'
 import { isProjectName, projectsDirectory } from '../host-paths.ts'
+import { directoriesOf } from './target-directories.ts'
 
 export const recoveryDirectory = `${projectsDirectory}/.recovery`
 export const repositoriesDirectory = '/var/lib/rollcall-backups'
@@ -34,6 +35,10 @@ export interface BackupSettings {
   /** Increases with each change. */
   version: number
   password: string
+  /** The replaced passwords, the newest first. A repository on a host has one of them until the host has copied that repository. */
+  earlierPasswords?: string[] | undefined
+  /** The user has saved this password, and it is about to replace `password`. */
+  nextPassword?: string | undefined
   targets: FurtherTarget[]
   /** The hosts write nothing there. */
   readOnlyTargets?: FurtherTarget[] | undefined
@@ -45,16 +50,23 @@ export interface BackupSettings {
   historyKey?: string | undefined
 }
 
-export const readableTargets = (settings: BackupSettings | undefined): FurtherTarget[] => [
+/** The targets as the user has added them. */
+export const addedTargets = (settings: BackupSettings | undefined): FurtherTarget[] => [
   ...(settings?.targets ?? []),
   ...(settings?.readOnlyTargets ?? []),
 ]
 
+/** Has an entry for each directory of each target. */
+export const readableTargets = (settings: BackupSettings | undefined): FurtherTarget[] =>
+  addedTargets(settings).flatMap(directoriesOf)
+
 export interface FurtherTarget {
   /** In restic's syntax. Each repository is a directory below this URL. */
   url: string
-  /** Differs from the cluster's password if the target has the backups of a previous cluster. */
+  /** Of the present directory. Differs from the cluster's password if the target has the backups of a previous cluster. */
   password: string
+  /** One for each replacement of the password, the oldest first. See `target-directories.ts`. */
+  earlierDirectories?: { password?: string | undefined }[] | undefined
   /** The credentials for S3. */
   environment: Record<string, string>
   /** The private key and the server's public keys, for SFTP. */
@@ -139,7 +151,10 @@ export interface RecoveryPlan {
 export type BackupSource =
   | { kind: 'local' }
   | { kind: 'target'; url: string }
-  | { kind: 'host'; name: string; url: string; user: string; secret: string; password: string }
+  | ({ kind: 'host'; name: string; url: string; user: string; secret: string } & HostPasswords)
+
+/** The passwords that may open a repository on a host. */
+export type HostPasswords = Pick<BackupSettings, 'password' | 'earlierPasswords'>
 
 /** After a takeover, these replace the service's entries in the plan of its project. Not stored. */
 export type BackupChange = Pick<DataSet, 'project' | 'service'> & Pick<RecoveryPlan, 'jobs' | 'received' | 'held'>

@@ -3,15 +3,12 @@ import { readFileSync } from 'node:fs'
 import { print } from 'registrator/print'
 import type { Host } from 'rollcall-core/engine/hosts'
 import { intervalAdvice, intervalIn, intervalText } from 'rollcall-core/model/backups/backup-policy'
-import { type BackupSettings, type FurtherTarget, readableTargets } from 'rollcall-core/model/backups/recovery-plan'
+import { addedTargets, type BackupSettings, type FurtherTarget } from 'rollcall-core/model/backups/recovery-plan'
+import { directoriesOf, presentDirectoryOf } from 'rollcall-core/model/backups/target-directories'
 import { messageOf, PluginError, Refusal } from 'rollcall-core/model/errors'
-import {
-  changeSettings,
-  givenPassword,
-  readSettings,
-  settingsVersion,
-} from '../../resources/backups/backup-settings.ts'
+import { changeSettings, readSettings, settingsVersion } from '../../resources/backups/backup-settings.ts'
 import { type RecoveryHosts, unableHost } from '../../resources/backups/recovery-hosts.ts'
+import { withPasswords } from '../../resources/backups/target-passwords.ts'
 import type { Resources } from '../../resources/resources.ts'
 import { parseOperands, UsageError } from '../command-line.ts'
 
@@ -76,7 +73,7 @@ async function listTargets(resources: Resources, recovery: RecoveryHosts): Promi
 async function removeTarget(resources: Resources, recovery: RecoveryHosts, url: string): Promise<string> {
   if ((await recovery.capable()).length === 0) throw new Refusal(unableHost('each host'))
   await changeSettings(resources, recovery, (settings) => {
-    const urls = readableTargets(settings).map((each) => each.url)
+    const urls = addedTargets(settings).map((each) => each.url)
     if (takeTarget(settings, url) === undefined)
       throw new PluginError(404, `there is no target ${JSON.stringify(url)}. Targets: ${urls.join(', ') || 'none'}`)
   })
@@ -92,15 +89,17 @@ async function setTarget(resources: Resources, recovery: RecoveryHosts, request:
   await changeSettings(resources, recovery, async (settings) => {
     const former = takeTarget(settings, url)
     const { environment, ssh } = credentials ?? former ?? refuseWithoutCredentials(url)
-    const password = givenPassword() ?? former?.password ?? settings.password
-    const target: FurtherTarget = { url, password, environment, ...(ssh && { ssh }), ...options }
-    const knownHosts = await testAccess(resources, recovery, tester, target, isReadOnly)
+    const access = { url: former?.url ?? url, environment, ...(ssh && { ssh }), ...options }
+    const target = await withPasswords(resources, recovery, { access, former, settings, isReadOnly, tester }).catch(
+      (error) => Promise.reject(unusableTarget(error)),
+    )
+    const knownHosts = await testAccess(resources, recovery, tester, presentDirectoryOf(target), isReadOnly)
     if (credentials?.ssh) {
       target.ssh = { ...credentials.ssh, knownHosts }
       log(`The hosts will accept only this key of the server: ${knownHosts.trim()}`)
     }
     if (!isReadOnly)
-      await recovery.call(tester, 'testLocks', target).catch((error) => {
+      await recovery.call(tester, 'testLocks', presentDirectoryOf(target)).catch((error) => {
         if (options.isAppendOnly) throw unusableTarget(error)
         log(`Warning: ${messageOf(error)}.`)
       })
@@ -139,9 +138,9 @@ async function testAccess(
 const unusableTarget = (cause: unknown, advice = ''): Refusal =>
   new Refusal(`cannot use the target: ${messageOf(cause).replace(/\.$/, '')}. Nothing was changed.${advice}`)
 
-/** Removes the target from the settings. */
+/** Removes the target from the settings. @param url may be that of a directory of the target, as in `backup ls` */
 function takeTarget(settings: BackupSettings, url: string): FurtherTarget | undefined {
-  const target = readableTargets(settings).find((each) => each.url === url)
+  const target = addedTargets(settings).find((each) => [each, ...directoriesOf(each)].some((one) => one.url === url))
   settings.targets = settings.targets.filter((each) => each !== target)
   settings.readOnlyTargets = settings.readOnlyTargets?.filter((each) => each !== target)
   return target

@@ -9,6 +9,7 @@ import { messageOf, PluginError } from 'rollcall-core/model/errors'
 import type { Cluster } from '../../engine/cluster.ts'
 import { unsupportedHostTexts } from '../../engine/supported-release.ts'
 import { resourcesOf } from '../../resources/resources.ts'
+import { readUnfinishedHosts, unfinishedReplacementText } from '../../store/password-replacement.ts'
 import { tokenAdvice } from '../access/deploy-token.ts'
 import { balanceLines, balanceReport } from '../balance/balance-report.ts'
 import { parseOperands, UsageError } from '../command-line.ts'
@@ -44,6 +45,9 @@ export async function status(
     throw new PluginError(403, `the token may not read any service. ${tokenAdvice}`)
   const project = name === undefined ? undefined : projectNamed(projects, name)
   for (const text of unsupportedHostTexts(opened.hosts.all)) log(`Warning: ${text}`)
+  // A token that reads only the catalog still gets the status.
+  const unfinishedHosts = await readUnfinishedHosts(opened, 'stale').catch(() => undefined)
+  if (unfinishedHosts) log(`Warning: ${unfinishedReplacementText(unfinishedHosts)}`)
   const forLaptop = withLaptopStep({ agent: cluster.Agent, project: name })
   const found = await withPortProblems(opened, reportOf(cluster, projects, project), project)
   const problems = await Promise.all(found.Problems.map((problem) => withRouterReason(opened, problem)))

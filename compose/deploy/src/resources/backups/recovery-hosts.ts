@@ -54,6 +54,8 @@ const longOperations: Partial<Record<keyof RecoveryOperations, string>> = {
 /** These operations report no progress. */
 const otherOperations: typeof longOperations = {
   mergeHistory: 'Merging the backups',
+  surveyReencryption: 'Measuring the backups',
+  reencrypt: 'Copying the backups for the new password',
   applyJob: 'Scheduling a job',
   removeJob: 'Removing a job',
   jobOutput: 'Reading the output',

@@ -4,6 +4,7 @@ import { sizeText } from 'registry/size-text'
 import type { Host } from 'rollcall-core/engine/hosts'
 import { type Backup, type BackupCopy, timeText } from 'rollcall-core/model/backups/backup-order'
 import { type BackupSettings, readableTargets, repositoryNameOf } from 'rollcall-core/model/backups/recovery-plan'
+import { directoriesOf } from 'rollcall-core/model/backups/target-directories'
 import { messageOf, PluginError, Refusal } from 'rollcall-core/model/errors'
 import { listOf, union } from 'rollcall-core/model/lists'
 import { genuineCopies } from '../../../model/backups/backup-arrivals.ts'
@@ -103,7 +104,7 @@ function deletableOf(chosen: readonly Backup[], settings: BackupSettings | undef
   const own = chosen.filter(({ otherCluster }) => otherCluster === undefined)
   if (own.length < chosen.length) log(`Skipping ${countText(chosen.length - own.length)} of another cluster.`)
   const obstacleOf = ({ place, isOnHost }: BackupCopy): string => {
-    const target = settings?.targets.find(({ url }) => url === place)
+    const target = settings?.targets.flatMap(directoriesOf).find(({ url }) => url === place)
     if (isOnHost || (target && !target.isAppendOnly)) return ''
     return target
       ? `Skipping ${place}, which is append-only. To delete backups there, grant the right to delete, and run "docker rollcall backup target ${place}" without --append-only.`
