@@ -207,7 +207,15 @@ const backupCommands = pagesOf({
   --allow-data-loss    With --yes, also delete the last backup of a service`,
     'Without --from, deletes the backups from every host, and from every further target that allows deletions.',
   ],
-  password: ['', 'Show the password, which a restore without this cluster needs'],
+  password: [
+    '[--all] [--replace] [--yes]',
+    'Show the password, which a restore without this cluster needs',
+    `Options:
+  --all        Also show the passwords of earlier backups at further targets
+  --replace    Show a new password, and begin new repositories with that password
+  -y, --yes    With --replace, do not ask for confirmation`,
+    'The earlier backups stay restorable. To continue an interrupted replacement, run the command again.',
+  ],
   target: [
     '[--remove] [--read-only] [--append-only] [--interval DURATION] [--identity FILE] [URL]',
     'Also send all backups to S3 or SFTP, or list these further targets',
