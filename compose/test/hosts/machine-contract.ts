@@ -62,10 +62,13 @@ export function machineContract(currentCluster: () => ContractCluster): void {
   })
 
   it('keeps an added setting through a further run of join.sh', async () => {
+    await two.machine.addSettings({ CONTRACT: 'replaced' })
     await two.machine.addSettings({ CONTRACT: "it's $5" })
     await two.machine.join({ kind: 'complete', isSecure: true })
     assert.equal((await two.machine.examine()).settings.CONTRACT, "it's $5")
   })
+
+  it('finds that a container can signal its own processes', () => assert.doesNotReject(two.machine.checkContainers()))
 
   it('reaches the ports that listen, and no others', async () => {
     const address = memberAddress(two)

@@ -201,6 +201,15 @@ describe("the hosts' settings", () => {
       assert.deepEqual(bench.quorumLosses, [])
     })
 
+    it('replace a lost address in the lists of an unsecured cluster', async () => {
+      await createUnsecuredCluster()
+      await bench.expectHosts('host add --yes root@host4')
+      loseFormerAddress()
+      await setAddress()
+      for (const value of settingOn(['host2', 'host3', 'host4'], 'ALLOW_FROM'))
+        assert.equal(value, `203.0.113.2,203.0.113.3,203.0.113.4,${address}`)
+    })
+
     it('stay while the cluster cannot spare the host', async () => {
       await init()
       attach()

@@ -12,6 +12,8 @@ interface SourceChange {
   removed?: string
 }
 
+const votes = ({ settings }: Server): boolean => settings.READ_REPLICA !== 'yes'
+
 /** If the member's list changes, restarts the agent as soon as the cluster can spare the agent. */
 export async function changeAllowedSources(member: Server, change: SourceChange): Promise<void> {
   if (await runsPreviousRelease(member)) return
@@ -28,7 +30,7 @@ export async function changeAllowedSources(member: Server, change: SourceChange)
 export function exclusionPhase(address: string, staying: readonly Server[]): Phase[] {
   const isOpen = staying.some(({ cluster, settings }) => cluster && !featuresOf(settings.COMPOSE_FILE).isSecure)
   return phase(
-    `Stop admitting ${address} on ${namesOf(staying)}, which restarts one agent at a time`,
+    `Stop admitting ${address} on ${namesOf(staying)}, which restarts one agent at a time${staying.filter(votes).length < 3 ? ', and interrupts writes' : ''}`,
     async () => {
       for (const member of staying) {
         await refresh(member)
@@ -50,7 +52,6 @@ const sourcesIn = (allowFrom = ''): string[] => allowFrom.match(/[^\s,]+/g) ?? [
 /** For a plan that restarts the agents of some members. */
 export function restartWarnings(restarting: readonly Server[], members: readonly Server[]): string[] {
   if (restarting.length === 0) return []
-  const votes = ({ settings }: Server): boolean => settings.READ_REPLICA !== 'yes'
   const needed = members.filter(votes).length < 3 ? restarting.filter(votes) : []
   return [
     `The agent restarts on ${namesOf(restarting)}, one host at a time. Your containers keep running.`,

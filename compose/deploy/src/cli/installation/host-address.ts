@@ -4,7 +4,7 @@
  */
 import { isIP, isIPv4 } from 'node:net'
 import { print } from 'registrator/print'
-import { familyOf, isInternetAddress, urlHost, withoutBrackets } from 'rollcall-installer/lib/addresses'
+import { familyOf, isInternetAddress, withoutBrackets } from 'rollcall-installer/lib/addresses'
 import { describeBlockedLinks, findBlockedLinks } from 'rollcall-installer/lib/blocked-ports'
 import { featuresOf } from 'rollcall-installer/lib/env-file'
 import { Failure, fail } from 'rollcall-installer/lib/errors'
@@ -13,7 +13,7 @@ import { rememberKeyFiles } from '../access/key-files.ts'
 import { type KnownHost, readSettings } from '../access/settings.ts'
 import { UsageError } from '../command-line.ts'
 import { memberAddress } from './address-choices.ts'
-import { changeAllowedSources, restartWarnings } from './allowed-sources.ts'
+import { changeAllowedSources, exclusionPhase, restartWarnings } from './allowed-sources.ts'
 import { saveHostList } from './connected-cluster.ts'
 import { namesOf, type Server } from './host-machine.ts'
 import type { HostOptions } from './host-options.ts'
@@ -63,6 +63,7 @@ export async function setHostAddress(laptop: Laptop, options: HostOptions): Prom
       host.url !== known.url,
     ),
     addressPhase(change),
+    change.isCutOff ? exclusionPhase(change.former, [host, ...others]) : [],
     phase(
       `Remove the former address from the settings of ${namesOf(others)}`,
       async () => {
@@ -166,12 +167,11 @@ function portTestPhase({ host, others, address, former, isInTunnel }: AddressCha
 const needsAdmission = ({ isSecure, address }: AddressChange): boolean => !isSecure && isInternetAddress(address)
 
 function admissionPhase(change: AddressChange): Phase[] {
-  const { others, address, former, isCutOff } = change
+  const { others, address } = change
   return phase(
     `Let ${namesOf(others)} admit ${address}, which restarts one agent at a time`,
     async () => {
-      for (const other of others)
-        await changeAllowedSources(other, { added: [address], ...(isCutOff && { removed: former }) })
+      for (const other of others) await changeAllowedSources(other, { added: [address] })
     },
     needsAdmission(change) && others.length > 0,
   )
@@ -183,8 +183,9 @@ function addressPhase({ host, address, former, isSecure, isCutOff }: AddressChan
   return phase(`Give ${name} the address ${address}${timing}`, async () => {
     // The cluster has lost this agent already, and the agent would wait in vain for a leader's permission to restart.
     if (isCutOff) await machine.stopAgent()
-    if (former && withoutBrackets(settings.HTTP_BIND ?? '') === former)
-      await machine.addSettings({ HTTP_BIND: urlHost(address) })
+    const { HTTP_BIND: bind = '' } = settings
+    if (former && withoutBrackets(bind) === former)
+      await machine.addSettings({ HTTP_BIND: bind.replace(former, address) })
     await machine.join({ kind: 'complete', isSecure, address })
     await refresh(host)
     const health = await machine.ask('await-healthy', { host: name, goal: 'votes', seconds: 120 })
