@@ -14,11 +14,11 @@ describe("the plugin's shell completion", () => {
     ['restore --host=h', 'host1 host2 :4'],
     ['restore blog db --to ', ':16'],
     ['move -y blog db ', 'host1 host2 :4'],
-    ['host ', 'ls add remove replace reboot upgrade :4'],
+    ['host ', 'ls add remove replace reboot set-address upgrade :4'],
     ['host replace ', 'host1 host2 :4'],
     ['host add root@a root@b ', ':4'],
     ['host add --witness ', ':4'],
-    ['init --t', '--token-file --tunnel :4'],
+    ['init --t', '--token-file --tunnel --traefik-options :4'],
     ['drain host1 ', ':4'],
     ['constructor ', ':4'],
   ] as const)
