@@ -103,7 +103,13 @@ if [[ $stand_in == yes ]]; then scripts/base-image.sh >/dev/null; fi
 builder=${DOCKER_BUILDKIT:-0}
 labels=(--label "rollcall.sources=$sources")
 if revision=$(git rev-parse --short HEAD 2>/dev/null); then labels+=(--label "org.opencontainers.image.revision=$revision"); fi
-arguments=(--build-arg "NODE_IMAGE=$image" --build-arg "RUNTIME_IMAGE=${RUNTIME_IMAGE:-}" --build-arg "NPM_REGISTRY=${NPM_REGISTRY:-}"
+# An upgrade leaves the base image with Debian's updates (scripts/installer/remote/image-updates.ts).
+updated_origin=$(docker image inspect --format '{{index .Config.Labels "rollcall.origin"}}' rollcall/base 2>/dev/null) || true
+with_updates() { # IMAGE
+  if [[ -n $updated_origin && $updated_origin == "$(docker image inspect --format '{{.Id}}' "$1" 2>/dev/null)" ]]; then echo rollcall/base; else echo "$1"; fi
+}
+arguments=(--build-arg "NODE_IMAGE=$(with_updates "$image")" --build-arg "RUNTIME_IMAGE=$(with_updates "${RUNTIME_IMAGE:-}")"
+  --build-arg "NPM_REGISTRY=${NPM_REGISTRY:-}"
   --build-arg "VERSION=$(sed -n 's/^  "version": "\(.*\)",$/\1/p' package.json)")
 docker_build() { DOCKER_BUILDKIT=$builder docker build "${arguments[@]}" "${labels[@]}" "$@"; }
 build() { # NAME ARGUMENTS...

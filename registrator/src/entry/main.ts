@@ -5,6 +5,8 @@
  *                                       checks the sites, and runs the entry hook
  *   entry.mjs await-hook                in the container of `proxy`: fails if the first run of the hook fails
  *   entry.mjs try-hook                  in the container of `proxy`: runs the hook once, whichever host is active
+ *   entry.mjs served-sites              in Traefik's network namespace: prints the sites that Traefik serves
+ *   entry.mjs await-sites SITES         in Traefik's network namespace: fails unless Traefik soon serves the printed sites
  *   entry.mjs floating-ip ADDRESS       runs keepalived while this host's Traefik responds
  *   entry.mjs check-address ADDRESS     fails unless this host can use the floating address
  *   entry.mjs release-address ADDRESS   removes what a killed `floating-ip` has left on the host
@@ -16,6 +18,7 @@
  *   ROLLCALL_HOST, ROLLCALL_ADDRESS            environment: this host
  */
 import { asProgram, connect } from 'registry/connect'
+import type { Millis } from 'registry/model'
 import { createLog } from '../log.ts'
 import { printError } from '../print.ts'
 import { runFloatingAddress } from './floating/floating-process.ts'
@@ -23,9 +26,13 @@ import { checkAddress, releaseAddress } from './floating/host-address.ts'
 import { holdAddress } from './held-address.ts'
 import { awaitHook, tryHook } from './hook.ts'
 import { runProxyCompanion } from './proxy-process.ts'
+import { awaitSites, servedSites } from './served-sites.ts'
+
+/** A new Traefik needs about a second to read the catalog, and the hosts need as long to admit its address. */
+const siteTimeout: Millis = 20_000
 
 async function main(): Promise<void> {
-  const [command, address = ''] = process.argv.slice(2)
+  const [command, operand = ''] = process.argv.slice(2)
   const {
     ENTRY_HTTPS,
     ENTRY_API_PATH: basePath,
@@ -39,16 +46,19 @@ async function main(): Promise<void> {
   for (const name of ['SIGTERM', 'SIGINT']) process.on(name, () => stopped.abort())
   const context = () => ({ client: client(), host, log, signal: stopped.signal })
   const api = basePath ? { basePath, resolvers: ENTRY_RESOLVERS?.match(/[^,]+/g) ?? [] } : undefined
+  const ownProxy = { host: '127.0.0.1', http: 80, https: ENTRY_HTTPS === 'yes' ? 443 : undefined }
   if (command === 'proxy') await runProxyCompanion(context(), { hasHttps: ENTRY_HTTPS === 'yes', hook, api })
   else if (command === 'await-hook') await awaitHook()
   else if (command === 'try-hook') await tryHook(hook ?? '')
-  else if (command === 'floating-ip') await runFloatingAddress(context(), address)
-  else if (command === 'check-address') await checkAddress(client(), address)
-  else if (command === 'release-address') await releaseAddress(address)
-  else if (command === 'hold-address') await holdAddress({ log, signal: stopped.signal }, address)
+  else if (command === 'served-sites') console.log(JSON.stringify(await servedSites(client(), ownProxy)))
+  else if (command === 'await-sites') await awaitSites(client(), ownProxy, JSON.parse(operand), siteTimeout)
+  else if (command === 'floating-ip') await runFloatingAddress(context(), operand)
+  else if (command === 'check-address') await checkAddress(client(), operand)
+  else if (command === 'release-address') await releaseAddress(operand)
+  else if (command === 'hold-address') await holdAddress({ log, signal: stopped.signal }, operand)
   else
     throw new Error(
-      `expected proxy, await-hook, try-hook, floating-ip, check-address, release-address or hold-address, received "${command}"`,
+      `expected proxy, await-hook, try-hook, served-sites, await-sites, floating-ip, check-address, release-address or hold-address, received "${command}"`,
     )
 }
 

@@ -19,7 +19,7 @@ interface Site {
   setting: string
 }
 
-interface ProxyPorts {
+export interface ProxyPorts {
   host: string
   http: number
   /** Undefined if Traefik serves only HTTP. */

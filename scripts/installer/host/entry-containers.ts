@@ -4,16 +4,21 @@ import { type Command, command, docker, when } from '../lib/command.ts'
 import { entryFiles } from '../lib/entry-settings.ts'
 import { fail } from '../lib/errors.ts'
 import { sha256, shellQuoted } from '../lib/text.ts'
-import { imageId, inspect, removeContainer } from './engine.ts'
+import { imageId, inspect } from './engine.ts'
 import type { Installation } from './installation.ts'
 import { say } from './terminal.ts'
 
 export const traefikContainer = 'rollcall-traefik'
+/** These two containers exist only while Traefik is being replaced. */
+export const nextTraefikContainer = 'rollcall-traefik-next'
+export const previousTraefikContainer = 'rollcall-traefik-previous'
 export const companionContainer = 'rollcall-entry'
 export const floatingContainer = 'rollcall-floating-ip'
 /** Holds the address that a provider routes to one of the entry hosts. */
 export const addressContainer = 'rollcall-entry-address'
 export const proxyNetwork = 'rollcall-proxy'
+/** Docker publishes a container's ports in the network whose name sorts first (`join/traefik-ports.ts`). */
+export const ipv6Network = '0-rollcall-ipv6'
 
 export const entryPath = ({ root }: Installation, file: keyof typeof entryFiles): string =>
   `${root}/compose/${entryFiles[file]}`
@@ -84,7 +89,8 @@ export function removeEntryPoint(host: Installation): void {
 export function removeTraefik(host: Installation): void {
   removeEntryPoint(host)
   removeSidecar(addressContainer)
-  removeContainer(traefikContainer)
+  docker`rm -fv ${nextTraefikContainer} ${previousTraefikContainer} ${traefikContainer}`.run()
+  docker`network rm ${ipv6Network}`.run()
 }
 
 /** A copy may be the user's only copy. */

@@ -28,7 +28,7 @@ export const ownAddress = (address: string): string =>
   parseInterfaceAddress(command`ip -o address show to ${address}`.text()).address
 
 /** Leaves out the IPv6 addresses that the host gives up after some time. */
-const globalAddresses = (family: number, ...filter: string[]): InterfaceAddress[] =>
+export const globalAddresses = (family: number, ...filter: string[]): InterfaceAddress[] =>
   command`ip -${family} -o address show up scope global ${when(family === 6, command`-temporary -deprecated -tentative -dadfailed`)} ${filter}`
     .lines()
     .map(parseInterfaceAddress)

@@ -2,16 +2,16 @@
  * Starts a Traefik for the containers of all hosts (docs/guides/traefik.md). Traefik is no service of the Compose project, because one
  * of those services creates the private network. In a secured cluster, Traefik has a read-only token that only this host's agent accepts.
  */
-import { hasImage, inspect, inspectImage, removeContainer, showLog } from '../host/engine.ts'
+import { hasImage, inspectImage } from '../host/engine.ts'
 import {
   changedSettings,
   companionContainer,
   entryPath,
+  nextTraefikContainer,
   proxyNetwork,
   removeEntryPoint,
   removeTraefik,
   sayKeptSecrets,
-  stopFloatingAddress,
   traefikContainer,
 } from '../host/entry-containers.ts'
 import { textOf } from '../host/files.ts'
@@ -23,10 +23,12 @@ import { certificateFile } from '../lib/certificate-file.ts'
 import { type Command, command, docker, when } from '../lib/command.ts'
 import { fail } from '../lib/errors.ts'
 import { lastLine, sha256, wordsOf } from '../lib/text.ts'
-import { pause, stopwatch } from '../lib/waiting.ts'
 import { separateCertificates } from '../migrations/certificates.ts'
+import { defaultTraefikImage } from '../remote/image-updates.ts'
 import { awaitHook, holdProviderAddress, saveEntryFiles, startCompanion, startFloatingAddress } from './entry-point.ts'
 import { type EntryPlan, hasOwnRoutes } from './entry-settings.ts'
+import { preparePublishing } from './traefik-ports.ts'
+import { awaitTraefik, replaceTraefik, undoInterruptedReplacement } from './traefik-replacement.ts'
 
 /** In the agent's container (`registry/src/agent/acl/proxy-token.ts`). */
 const tokenFile = '/data/security/tokens/proxy'
@@ -44,7 +46,7 @@ export async function startTraefik(host: Installation, entry: EntryPlan): Promis
     ENTRY_HOOK: entry.hook && 'yes',
     ENTRY_HOOK_SETTINGS: entry.hookSettings && 'yes',
   })
-  const image = host.setting('TRAEFIK_IMAGE') || 'traefik:v3'
+  const image = host.setting('TRAEFIK_IMAGE') || defaultTraefikImage
   const bind = host.setting('HTTP_BIND')
   const pull = !hasImage(image) && (await patiently(`pulling ${image}`, docker`pull -q ${image}`.start()))
   if (pull && !pull.ok)
@@ -65,13 +67,11 @@ export async function startTraefik(host: Installation, entry: EntryPlan): Promis
       'warning: TRAEFIK_OPTIONS uses the file provider, so Rollcall neither checks the sites nor relays challenges for other hosts',
     )
   }
-  await replaceIfChanged(
-    host,
-    entry,
-    image,
-    command`${containerOptions(host, entry)} -e ENTRY_API_PATH=${apiPath} ${image} ${flags}`,
-  )
-  await awaitTraefik()
+  const { prefix, networks } = preparePublishing()
+  if (hasOwnRoutes(host)) networks.push(proxyNetwork)
+  if (host.hasNetwork) networks.push('rollcall')
+  const args = command`${containerOptions(host, entry, prefix)} -e ENTRY_API_PATH=${apiPath} ${image} ${flags}`
+  await replaceIfChanged(host, entry, { image, agent, args, networks })
   startFloatingAddress(host, entry.floatingIp)
   if (entry.hook) await awaitHook(entry)
   sayKeptSecrets(host, entry)
@@ -106,10 +106,14 @@ function secretApiPath(host: Installation, image: string): string {
   return networkId && `/${sha256(networkId)}`
 }
 
-const containerOptions = (host: Installation, { email, acmeCaFile, dnsProvider, dnsCredentials }: EntryPlan): Command =>
-  command`--restart unless-stopped -p 80:80 -e SERVICE_IGNORE=1 --security-opt no-new-privileges:true --log-driver json-file --log-opt max-size=10m
+const containerOptions = (
+  host: Installation,
+  { email, acmeCaFile, dnsProvider, dnsCredentials }: EntryPlan,
+  portPrefix: string,
+): Command =>
+  command`--restart unless-stopped -p ${portPrefix}80:80 -e SERVICE_IGNORE=1 --security-opt no-new-privileges:true --log-driver json-file --log-opt max-size=10m
     ${when(host.isSecure, '-e', 'CONSUL_HTTP_TOKEN_FILE=/proxy')}
-    ${when(email, command`-p 443:443 -e ENTRY_WEBSECURE=yes -v ${host.project}_traefik-acme:/acme`, when(hasOwnRoutes(host) && !dnsProvider, '-e', 'ENTRY_HTTPS=yes'))}
+    ${when(email, command`-p ${portPrefix}443:443 -e ENTRY_WEBSECURE=yes -v ${host.project}_traefik-acme:/acme`, when(hasOwnRoutes(host) && !dnsProvider, '-e', 'ENTRY_HTTPS=yes'))}
     ${when(email && acmeCaFile, command`--security-opt label=disable -v ${acmeCaFile}:/acme-ca.pem:ro -e LEGO_CA_CERTIFICATES=/acme-ca.pem`)}
     ${when(dnsCredentials, '--env-file', entryPath(host, 'dnsCredentials'))}`
 
@@ -164,51 +168,37 @@ function prepareCertificateVolume({ project }: Installation): void {
   separateCertificates(volume)
 }
 
-async function replaceIfChanged(host: Installation, entry: EntryPlan, image: string, args: Command): Promise<void> {
+interface Settings {
+  image: string
+  agent: string
+  /** The arguments of `docker create`. */
+  args: Command
+  /** Besides Docker's default network. */
+  networks: readonly string[]
+}
+
+async function replaceIfChanged(host: Installation, entry: EntryPlan, settings: Settings): Promise<void> {
+  const { image, agent, args, networks } = settings
   const routes = `${host.root}/compose/traefik-routes.yml`
-  const agent = host.container('registry')
+  const agentContainer = host.container('registry')
   // Traefik reads its token once, and an agent with a new data volume makes a new token.
-  const token = host.isSecure ? docker`exec -u 10001 ${agent} cat ${tokenFile}`.must() : ''
-  const label = changedSettings(
-    traefikContainer,
-    image,
-    args,
-    host.hasNetwork,
-    token,
-    textOf(routes),
-    entry.dnsCredentials,
-  )
-  if (!label) return
+  const token = host.isSecure ? docker`exec -u 10001 ${agentContainer} cat ${tokenFile}`.must() : ''
+  undoInterruptedReplacement()
+  const label = changedSettings(traefikContainer, image, args, networks, token, textOf(routes), entry.dnsCredentials)
+  if (!label) return awaitTraefik()
   if (host.hasNetwork && !(await awaitNetwork(host)))
     fail('Traefik needs the private network, which is not ready; run this script again when it is ready')
   if (entry.email) prepareCertificateVolume(host)
-  stopFloatingAddress(host)
-  removeContainer(traefikContainer)
+  const next = nextTraefikContainer
   const steps = [
-    docker`create --name ${traefikContainer} --label ${label} ${args}`,
-    docker`cp ${routes} ${traefikContainer}:/rollcall-routes.yml`,
+    docker`create --name ${next} --label ${label} ${args}`,
+    docker`cp ${routes} ${next}:/rollcall-routes.yml`,
     ...(host.isSecure
-      ? [command`sh -c 'docker cp "$0" - | docker cp - "$1"' ${agent}:${tokenFile} ${traefikContainer}:/`]
+      ? [command`sh -c 'docker cp "$0" - | docker cp - "$1"' ${agentContainer}:${tokenFile} ${next}:/`]
       : []),
-    ...[...when(hasOwnRoutes(host), proxyNetwork), ...when(host.hasNetwork, 'rollcall')].map(
-      (network) => docker`network connect ${network} ${traefikContainer}`,
-    ),
-    docker`start ${traefikContainer}`,
+    ...networks.map((network) => docker`network connect ${network} ${next}`),
   ]
-  for (const step of steps) {
-    const { ok, errors } = step.run()
-    if (!ok) fail(`Traefik did not start: ${errors}`)
-  }
-}
-
-/** Traefik exits at once if it gets an unknown option. */
-async function awaitTraefik(): Promise<void> {
-  const connect = docker`run --rm --network container:${traefikContainer} --no-healthcheck --entrypoint bash rollcall/registrator -c ': </dev/tcp/127.0.0.1/80'`
-  for (const elapsed = stopwatch(); !connect.succeeds(); await pause(0.3)) {
-    if (elapsed() < 60 && inspect(traefikContainer, '{{.State.Restarting}}') !== 'true') continue
-    showLog(traefikContainer, 3)
-    fail('Traefik is not listening on port 80; see its log above')
-  }
+  await replaceTraefik(host, { steps, image, agent, floatingIp: entry.floatingIp })
 }
 
 function sayAddress(host: Installation, { floatingIp, hook, email }: EntryPlan): void {

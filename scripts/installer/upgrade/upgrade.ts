@@ -9,6 +9,9 @@ import { Installation } from '../host/installation.ts'
 import { hasRecovery, updateRecovery } from '../host/network-container.ts'
 import { installUnits } from '../host/systemd-units.ts'
 import { applyPhases, ask, isForPlugin, say, sayDetail } from '../host/terminal.ts'
+import { planEntry } from '../join/entry-settings.ts'
+import { parseJoinOptions } from '../join/options.ts'
+import { startTraefik } from '../join/traefik.ts'
 import { parseArguments } from '../lib/arguments.ts'
 import { docker } from '../lib/command.ts'
 import { fail } from '../lib/errors.ts'
@@ -18,6 +21,7 @@ import { type Phase, phase } from '../lib/phases.ts'
 import { lastLine } from '../lib/text.ts'
 import { agentObstacle, replaceAgent } from './agent-replacement.ts'
 import { Builds, buildOf } from './builds.ts'
+import { fetchUpdates } from './security-updates.ts'
 import { replaceTunnel } from './tunnel-replacement.ts'
 import { Turn } from './turn.ts'
 
@@ -26,6 +30,7 @@ interface UpgradePlan {
   newImage: string
   replacesAgent: boolean
   replacesTunnel: boolean
+  updatesTraefik: boolean
   /** Undefined if the host does not wait for the other hosts. */
   turn: Turn | undefined
 }
@@ -46,13 +51,10 @@ export async function upgrade(root: string, args: string[]): Promise<void> {
     fail('this host has not joined a cluster yet (compose/.env does not exist); run scripts/join.sh first')
   const builds = new Builds(host, rollsBack)
   if (!rollsBack) await checkReleases(host, [host.name], addressesIn(host.setting('JOIN_IP')))
-  if (!rollsBack && !flags['no-build']) {
-    if (isDryRun) say('--dry-run neither builds nor loads images, so this plan is for the images that the host has now')
-    else if (!(await provideImages(host, builds.services)))
-      fail(
-        'the build failed (see above), and nothing was changed on this host; fix the error, then run this script again',
-      )
-  }
+  const getsImages = !rollsBack && !flags['no-build']
+  if (getsImages && isDryRun)
+    say('--dry-run neither builds nor loads images, so this plan is for the images that the host has now')
+  else if (getsImages) await getImages(host, builds)
   const newImage =
     imageId(builds.wanted('registry')) ||
     fail('the image rollcall/registry is missing; run scripts/join.sh to build it')
@@ -64,7 +66,9 @@ export async function upgrade(root: string, args: string[]): Promise<void> {
   const replacesTunnel = host.isInTunnel && host.isOutdated('network', builds.wanted('network'))
   const interruptsAgent = replacesAgent || replacesTunnel
   const turn = interruptsAgent && !flags.now ? new Turn(host) : undefined
-  const plan = { builds, newImage, replacesAgent, replacesTunnel, turn }
+  // join.sh, which passes --no-build, sets Traefik up by itself.
+  const updatesTraefik = getsImages && host.setting('TRAEFIK') === 'yes'
+  const plan = { builds, newImage, replacesAgent, replacesTunnel, updatesTraefik, turn }
   await showChanges(host, plan)
   if (isDryRun) return applyPhases(phasesOf(host, plan), true)
   if (replacesAgent && !rollsBack && !flags.yes && ask('continue?', 30) === 'no')
@@ -77,6 +81,13 @@ export async function upgrade(root: string, args: string[]): Promise<void> {
       if (interruptsAgent) await shielded(() => returnDnsToAgent(host).finally(() => turn?.release()))
     }
   })
+}
+
+async function getImages(host: Installation, builds: Builds): Promise<void> {
+  await fetchUpdates(host)
+  const needsEntryImage = host.setting('FLOATING_IP') !== '' || host.setting('ENTRY_HOOK') === 'yes'
+  if (!(await provideImages(host, needsEntryImage ? [...builds.services, 'entry'] : builds.services)))
+    fail('the build failed (see above), and no container was replaced; fix the error, then run this script again')
 }
 
 async function showChanges(host: Installation, { builds, newImage, replacesAgent }: UpgradePlan): Promise<void> {
@@ -102,7 +113,7 @@ async function showChanges(host: Installation, { builds, newImage, replacesAgent
 
 const phasesOf = (
   host: Installation,
-  { builds, newImage, replacesAgent, replacesTunnel, turn }: UpgradePlan,
+  { builds, newImage, replacesAgent, replacesTunnel, updatesTraefik, turn }: UpgradePlan,
 ): Phase[] =>
   [
     phase('Wait until the cluster can tolerate the restart of this server', () => turn?.take(), turn !== undefined),
@@ -121,9 +132,16 @@ const phasesOf = (
         )
       if (host.hasNetwork && hasRecovery()) await updateRecovery(host)
     }),
+    phase('Replace Traefik and its sidecars if they are outdated', () => updateTraefik(host), updatesTraefik),
     phase('Update "docker rollcall"', () => installPlugin(host)),
     phase('Update the systemd units', () => installUnits(host), host.hasNetwork),
   ].flat()
+
+async function updateTraefik(host: Installation): Promise<void> {
+  const tunnel = host.isInTunnel ? ({ role: 'stays', endpoint: host.endpointAddress, contact: '' } as const) : undefined
+  const entry = planEntry({ host, options: parseJoinOptions([]) }, tunnel)
+  if (entry) await startTraefik(host, entry)
+}
 
 /** The standby goes on if no agent answers. */
 async function returnDnsToAgent(host: Installation): Promise<void> {

@@ -3,24 +3,31 @@ import { existsSync, mkdtempSync, readFileSync, realpathSync, rmSync } from 'nod
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import type { Readable } from 'node:stream'
+import { printError } from 'registrator/print'
 import { parseJsonText } from 'registry/json-text'
 import { rollcallVersion } from 'registry/versions'
-import { command, docker, type Outcome, pipeFrom } from 'rollcall-installer/lib/command'
+import { type Command, command, docker, type Outcome, pipeFrom } from 'rollcall-installer/lib/command'
 import { fail } from 'rollcall-installer/lib/errors'
 import { isTooOld, previousRelease } from 'rollcall-installer/lib/upgrade-check'
 import { inParallel } from 'rollcall-installer/lib/waiting'
 import { buildNetworkOptions, checkContainersStart } from 'rollcall-installer/remote/build-host'
 import { allImages, receiveFiles } from 'rollcall-installer/remote/delivery'
 import type { ExaminedHost } from 'rollcall-installer/remote/facts'
+import { baseImage, updateImages, withUpdates } from 'rollcall-installer/remote/image-updates'
 
 export interface HostRelease {
   /** The hash of the sources. Unknown for an archive. */
   sources?: string
   installFiles(host: ExaminedHost): Promise<unknown>
   installImages(host: ExaminedHost, names: readonly string[]): Promise<unknown>
+  /** Builds the images with security updates, unless the host cannot get them. An archive has finished images. */
+  updateImages?(host: ExaminedHost, names: readonly string[]): Promise<unknown>
 }
 
-export const baseImage = (): string => process.env.NODE_IMAGE || 'node:26-bookworm-slim'
+export const sayFor =
+  ({ name }: ExaminedHost) =>
+  (line: string): void =>
+    printError(`  ${name}: ${line}`)
 
 export const imageLabel = async ({ machine }: ExaminedHost, name: string, label: string): Promise<string> =>
   (await machine.run(docker`image inspect --format '{{index .Config.Labels "${label}"}}' rollcall/${name}`)).text
@@ -59,12 +66,12 @@ function packagedRelease(): HostRelease {
     )
   const sources = readFileSync(`${folder}/context/dist/sources`, 'utf8').trim()
 
-  async function build(host: ExaminedHost, name: string, network: readonly string[]): Promise<void> {
+  async function build(host: ExaminedHost, name: string, options: Command): Promise<void> {
     const attempt = (buildKit: number): Promise<Outcome> =>
       sendFolder(`${folder}/context`, '-czf', (input) =>
         host.machine.run(
-          command`env DOCKER_BUILDKIT=${buildKit} BUILDX_NO_DEFAULT_ATTESTATIONS=1 docker build --force-rm ${network} -f ${name}.Dockerfile -t rollcall/${name}
-        --label rollcall.sources=${sources} --build-arg NODE_IMAGE=${baseImage()} --build-arg VERSION=${rollcallVersion} -`,
+          command`env DOCKER_BUILDKIT=${buildKit} BUILDX_NO_DEFAULT_ATTESTATIONS=1 docker build --force-rm ${options} -f ${name}.Dockerfile -t rollcall/${name}
+        --label rollcall.sources=${sources} --build-arg VERSION=${rollcallVersion} -`,
           { input },
         ),
       )
@@ -79,20 +86,34 @@ function packagedRelease(): HostRelease {
     )
   }
 
+  async function buildAll(host: ExaminedHost, [first, ...others]: readonly string[]): Promise<void> {
+    if (first === undefined) return
+    // A member has proved that containers start.
+    if (!host.isAgentRunning) await checkContainersStart(host.machine, baseImage())
+    const options = command`${await buildNetworkOptions(host.machine)} --build-arg NODE_IMAGE=${await withUpdates(host.machine, baseImage())}`
+    // The first build makes the stages that the other builds share.
+    await build(host, first, options)
+    await inParallel(others, (name) => build(host, name, options))
+  }
+
   return {
     sources,
     installFiles: filesIn(`${folder}/files`),
     async installImages(host, names) {
       const labels = await inParallel(names, (name) => imageLabel(host, name, 'rollcall.sources'))
-      const [first, ...others] = names.filter((_, index) => labels[index] !== sources)
-      if (first === undefined) return
-      // A member has proved that containers start.
-      if (!host.isAgentRunning) await checkContainersStart(host.machine, baseImage())
-      const network = await buildNetworkOptions(host.machine)
-      // The first build makes the stages that the other builds share.
-      await build(host, first, network)
-      await inParallel(others, (name) => build(host, name, network))
+      await buildAll(
+        host,
+        names.filter((_, index) => labels[index] !== sources),
+      )
     },
+    updateImages: (host, names) =>
+      updateImages(host.machine, {
+        origin: baseImage(),
+        dockerfile: readFileSync(`${folder}/context/compose/image/updates.Dockerfile`, 'utf8'),
+        names,
+        build: () => buildAll(host, names),
+        say: sayFor(host),
+      }),
   }
 }
 

@@ -5,7 +5,8 @@ import { linesOf } from 'rollcall-installer/lib/text'
 import { inParallel } from 'rollcall-installer/lib/waiting'
 import { imageKeys } from 'rollcall-installer/remote/delivery'
 import type { ExaminedHost } from 'rollcall-installer/remote/facts'
-import { baseImage, type HostRelease, imageLabel } from './host-release.ts'
+import { baseImage, updatedLabel } from 'rollcall-installer/remote/image-updates'
+import { type HostRelease, imageLabel } from './host-release.ts'
 
 const byArchitecture = (hosts: readonly ExaminedHost[]): [ExaminedHost, ...ExaminedHost[]][] =>
   [...Map.groupBy(hosts, ({ architecture }) => architecture).values()] as [ExaminedHost][]
@@ -19,6 +20,7 @@ export async function installRelease(
   release: HostRelease,
   hosts: readonly ExaminedHost[],
   names: readonly string[],
+  { fetchesUpdates = false } = {},
 ): Promise<void> {
   // containerd's image store deletes an image that loses its last tag, and a rollback needs that image.
   const keep = command`sh -c 'for each; do [ -z "$(docker ps -aq --filter ancestor=rollcall/$each)" ] || docker tag rollcall/$each rollcall/$each:before-build; done' sh ${names}`
@@ -26,7 +28,8 @@ export async function installRelease(
     hosts.filter(({ agent }) => agent),
     ({ machine }) => machine.must('keep the images for a rollback', keep),
   )
-  await inParallel(byArchitecture(hosts), async ([source, ...targets]) => {
+  await inParallel(byArchitecture(fetchesUpdates ? await latestFirst(hosts) : hosts), async ([source, ...targets]) => {
+    if (fetchesUpdates) await release.updateImages?.(source, names)
     // A host usually gets the base image faster from a registry than from this machine.
     const pulls = targets.map(
       async (host) =>
@@ -35,6 +38,15 @@ export async function installRelease(
     await Promise.all([release.installImages(source, names), ...pulls])
     await copyImages(source, targets, names)
   })
+}
+
+/** If the first host cannot get updates, its images must not replace images that were updated later. */
+async function latestFirst(hosts: readonly ExaminedHost[]): Promise<ExaminedHost[]> {
+  const dated = await inParallel(hosts, async (host) => ({
+    host,
+    date: await imageLabel(host, 'registry', updatedLabel),
+  }))
+  return dated.toSorted((a, b) => b.date.localeCompare(a.date)).map(({ host }) => host)
 }
 
 /** The hosts get the release that the members run. A member keeps the images that it has. */

@@ -1,0 +1,2 @@
+old images are one problem, until the starters stop reporting them:
+  - - "Images on 1 host have had no security updates for more than 90 days. Rollcall's images on golden: not updated since 2026-03-01. Traefik on golden: not updated since 2026-02-01. An upgrade fetches the updates, also without a new release. Without the plugin, run scripts/upgrade.sh on each host. For hosts without internet access, pass a recent release archive with --archive, and load a recent image of Traefik first. $ docker rollcall host upgrade"
