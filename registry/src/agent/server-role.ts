@@ -228,7 +228,7 @@ export class ServerRole {
     if (role === 'leader' && replication.peers.length === 1 && configuration.servers.length > 1) {
       io.log('warn', 'consul', `${lastVoterLeaves} ${codeText('leave-incomplete')}`)
     }
-    await requestRemoval({ ...this.#options, self: nodeFile.id })
+    if (await requestRemoval({ ...this.#options, self: nodeFile.id })) nodeFile.confirmRemoval()
   }
 
   async stop(): Promise<void> {

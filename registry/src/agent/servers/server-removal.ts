@@ -30,10 +30,18 @@ const retryPause: Millis = 100
 /**
  * As a server that leaves: asks the leader to remove it. Retries while no leader is known, for example after this server has
  * transferred its leadership. Resolves when it is removed, or after the timeout, which is logged.
+ * @returns whether another server has confirmed the removal. As the leader, that server has all committed entries, and it
+ * removes a server only while a majority of the remaining voters answers
  */
-export async function requestRemoval({ io, self, deadlines, rpc, replication }: RemovalRequestOptions): Promise<void> {
+export async function requestRemoval({
+  io,
+  self,
+  deadlines,
+  rpc,
+  replication,
+}: RemovalRequestOptions): Promise<boolean> {
   // Without a cluster, or as its only server, there is nothing to change.
-  if (replication.cluster === '' || (replication.isLeader && replication.peers.length <= 1)) return
+  if (replication.cluster === '' || (replication.isLeader && replication.peers.length <= 1)) return false
   const until = io.clock.now() + requestTimeout
   let reason = 'no known leader'
   for (;;) {
@@ -44,7 +52,7 @@ export async function requestRemoval({ io, self, deadlines, rpc, replication }: 
     else if (leaderAddress !== undefined) {
       try {
         await rpc.request(leaderAddress, 'leave', { id: self }, left)
-        return
+        return true
       } catch (error) {
         reason = (error as Error).message
       }
@@ -56,6 +64,7 @@ export async function requestRemoval({ io, self, deadlines, rpc, replication }: 
     'consul',
     `the leader did not confirm the removal of this server: ${reason} ${codeText('leave-incomplete')}`,
   )
+  return false
 }
 
 interface RemovalOptions {

@@ -82,6 +82,7 @@ class OpenNodeFile {
   readonly #io: Io
   readonly #hadLeft: boolean
   #hasLeft = false
+  #isRemovalConfirmed = false
   #saving = Promise.resolve()
   #isSaveQueued = false
 
@@ -139,6 +140,14 @@ class OpenNodeFile {
   saveLeft(): Promise<void> {
     this.#hasLeft = true
     return this.#save()
+  }
+
+  /**
+   * Records with the next write that the leader, another server, has removed this server. scripts/leave.sh deletes the data directory
+   * only then. The next start drops the record.
+   */
+  confirmRemoval(): void {
+    this.#isRemovalConfirmed = true
   }
 
   /** As `saveMembers`, for the cluster. Clears `damagedId`, since there is a log again. Without a build, it stays as it is. */
@@ -203,6 +212,7 @@ class OpenNodeFile {
       wan: this.wan,
       public: Object.keys(this.publicAddresses).length > 0 ? this.publicAddresses : undefined,
       left: this.#hasLeft,
+      removalConfirmed: this.#isRemovalConfirmed || undefined,
       cluster: this.cluster,
       voters: this.voters,
       former: this.damagedId,
