@@ -87,8 +87,15 @@ const failureLengthMax = 400
 const noticeLengthMax = 600
 const latenessMin: Millis = 600_000
 
-/** If not everything fits, notices are left out first, then successful verifications, then histories, and failures last. */
-export function backupMeta(reports: readonly BackupReport[]): Meta {
+/**
+ * If not everything fits, notices are left out first, then successful verifications, then histories, and failures last.
+ * @param settings the host's backup settings. A host that leaves deletes its own copy only if another host reports their ID and version
+ */
+export function backupMeta(
+  reports: readonly BackupReport[],
+  settings?: { cluster?: string | undefined; version: number },
+): Meta {
+  const held: Meta = settings?.cluster ? { settings: `${settings.cluster} ${settings.version}` } : {}
   const rank = ({ failure, kind }: BackupReport): number => (failure ? 0 : ranks[kind])
   const sorted = reports
     .toSorted((one, other) => rank(one) - rank(other))
@@ -97,8 +104,8 @@ export function backupMeta(reports: readonly BackupReport[]): Meta {
     .map((row) => JSON.stringify(row))
     // Meta limits bytes.
     .map((row) => row.replace(/[^ -~]/g, (each) => `\\u${each.charCodeAt(0).toString(16).padStart(4, '0')}`))
-  while (rows.join().length > metaCapacity()) rows.pop()
-  return textAsMeta(prefix, rows.join())
+  while (rows.join().length > metaCapacity(held)) rows.pop()
+  return { ...held, ...textAsMeta(prefix, rows.join()) }
 }
 
 function rowOf(report: BackupReport): unknown[] {

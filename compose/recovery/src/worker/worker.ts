@@ -8,7 +8,7 @@ import { type BackupReport, backupMeta, recoveryService } from 'registry/backup-
 import { type Client, nextIndex } from 'registry/client'
 import type { Millis } from 'registry/model'
 import { replacedPrefix } from 'registry/replaced-containers'
-import type { BackupChange } from 'rollcall-core/model/backups/recovery-plan'
+import type { BackupChange, BackupSettings } from 'rollcall-core/model/backups/recovery-plan'
 import { messageOf } from 'rollcall-core/model/errors'
 import { SerialQueues } from 'rollcall-core/model/serial-queues'
 import { Scheduler } from '../backups/scheduler.ts'
@@ -273,10 +273,19 @@ export class RecoveryWorker {
       .map((each) => (each.kind === 'history' ? this.#heldHistories.completed(each, this.#scheduler.jobs) : each))
   }
 
+  /** The reports of the backups tell why the file cannot be read. */
+  #readableSettings(): BackupSettings | undefined {
+    try {
+      return this.#context.files.settings()
+    } catch {
+      return undefined
+    }
+  }
+
   /** The agent may have lost the registration, so each report begins by looking. */
   report(): Promise<void> {
     return this.#queues.run('report', async () => {
-      const Meta = backupMeta(this.reports())
+      const Meta = backupMeta(this.reports(), this.#readableSettings())
       const text = JSON.stringify(Meta)
       const at = performance.now()
       if (text === this.#reported.text && at - this.#reported.at < reportInterval) return
