@@ -1,5 +1,6 @@
 /** `init` and `host` on the doubles. `host-sequences.test.ts` combines the commands at random. */
 import assert from 'node:assert/strict'
+import { recoveryService } from 'registry/backup-reports'
 import { rollcallVersion } from 'registry/versions'
 import { assertMentions } from '../../test/mentions.ts'
 import { matchSnapshot } from '../../test/snapshot.ts'
@@ -124,6 +125,23 @@ describe('the host commands', () => {
         await bench.expectHosts(line)
         assert.deepEqual(bench.strangers(), [])
       })
+
+    it('give the backup password to the new host before the old host deletes it', async () => {
+      await bench.expectHosts('init --yes root@host1')
+      await bench.expect('backup password')
+      const settings = bench.contextOf('host1').files.settings()
+      assert.ok(settings)
+      await bench.expectHosts('host replace --yes host1 root@host2')
+      assert.deepEqual(bench.contextOf('host2').files.settings(), settings)
+    })
+
+    it('find the version of the backup settings in the report of each recovery process', async () => {
+      await deployWithFailover()
+      const { cluster, version } = bench.contextOf('host1').files.settings() ?? assert.fail('expected settings')
+      const { value } = await bench.agent.client.catalog.service(recoveryService)
+      const reported = new Set(value.map(({ ServiceMeta }) => ServiceMeta?.settings))
+      assert.deepEqual([...reported], [`${cluster} ${version}`])
+    })
 
     it('say that a misspelled name has removed no host', async () => {
       await bench.expectHosts(`init --yes ${threeHosts} root@host4`)

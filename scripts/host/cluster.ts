@@ -25,6 +25,7 @@ import type {
   QuorumChange,
   Refusal,
   Removal,
+  SettingsVersion,
   Traces,
   Verdict,
   Votes,
@@ -432,6 +433,17 @@ async function saveDeployToken(host: string): Promise<boolean> {
   return true
 }
 
+/** registry/src/api/backup-reports.ts defines the service and its Meta. */
+async function giveUpBackupSettings(host: string): Promise<SettingsVersion[]> {
+  await send('PUT', '/v1/agent/service/deregister/rollcall-recovery')
+  const instances = await read<Api.ServiceEntryShape[]>('/v1/health/service/rollcall-recovery?consistent')
+  if (instances.some(({ Node }) => Node.Node === host)) throw new NoAnswer()
+  return instances.flatMap(({ Service, Checks }) => {
+    const [, cluster, version] = /^(\w+) (\d+)$/.exec(Service.Meta?.settings ?? '') ?? []
+    return cluster && Checks.every(({ Status }) => Status === 'passing') ? { cluster, version: Number(version) } : []
+  })
+}
+
 const answers: { [Q in Question]: (args: ArgumentsOf<Q>) => Promise<AnswerTo<Q>> } = {
   answers: () => read('/v1/status/leader').then(() => true),
   'has-leader': async () => (await readHealth()) !== undefined,
@@ -536,6 +548,7 @@ const answers: { [Q in Question]: (args: ArgumentsOf<Q>) => Promise<AnswerTo<Q>>
     return removalState(await readTraces(host))
   },
   'await-no-votes': ({ hosts, seconds }) => poll(seconds, () => haveNoVotes(hosts), Boolean),
+  'give-up-backup-settings': ({ host }) => poll(15, () => giveUpBackupSettings(host), Boolean),
   async leave() {
     const { status } = await send('PUT', '/v1/agent/leave')
     return status === 200 ? { ok: true } : { ok: false, httpStatus: status }

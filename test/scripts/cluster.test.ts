@@ -1,8 +1,9 @@
 /** The decisions of scripts/host/cluster.ts, and its commands against real agents. At full effort, the agents include every release. */
 import assert from 'node:assert/strict'
-import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
+import { backupMeta, recoveryService } from '../../registry/src/api/backup-reports.ts'
 import { Cluster, type Host, run, until } from '../../registry/test/processes/cluster.ts'
 import {
   allMembers,
@@ -319,6 +320,18 @@ for (const build of byEffort(['these sources'], ['these sources', 'the previous 
       assertMentions(consequences?.join(), 'web')
     })
 
+    it("withdraw this host's report of the backup settings, and find the reports of other hosts", async () => {
+      for (const [version, host] of [first, second].entries()) {
+        const service = { Name: recoveryService, Meta: backupMeta([], { cluster: 'c1', version }) }
+        await host.http('PUT', '/v1/agent/service/register', JSON.stringify(service))
+      }
+      const instances = () => first.json<unknown[]>(`/v1/catalog/service/${recoveryService}`)
+      await until('both reports', async () => (await instances()).length === 2)
+      const held = await until('an answer', () => at('give-up-backup-settings', { host: first.name }))
+      assert.deepEqual(held, [{ cluster: 'c1', version: 1 }])
+      assert.equal((await instances()).length, 1)
+    })
+
     it('remove a dead host', async () => {
       const host = third.name
       assert.deepEqual(await at('find-host', { host }), { state: 'alive' })
@@ -342,6 +355,18 @@ for (const build of byEffort(['these sources'], ['these sources', 'the previous 
       assert.deepEqual(await ask(second.address, 'leave', {}), ok)
       await second.process?.ended
     })
+
+    if (build === 'these sources')
+      it('find that the leader has confirmed the departure, except for the last server', async () => {
+        const savedDeparture = ({ dataDir }: Host) => {
+          const { left, removalConfirmed } = JSON.parse(readFileSync(join(dataDir, 'node.json'), 'utf8')).document
+          return { left, removalConfirmed }
+        }
+        assert.deepEqual(savedDeparture(second), { left: true, removalConfirmed: true })
+        assert.deepEqual(await at('leave', {}), ok)
+        await first.process?.ended
+        assert.deepEqual(savedDeparture(first), { left: true, removalConfirmed: undefined })
+      })
   })
 }
 

@@ -23,6 +23,7 @@ import { matchSnapshot } from '../snapshot.ts'
 import { agentEnvironment } from './agent/exec-server.ts'
 import { type Responses, scriptedAgent } from './agent/scripted-agent.ts'
 import { fastClock, installerCall } from './installer-process.ts'
+import { LeavingDisk } from './leaving-disk.ts'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 
@@ -96,7 +97,7 @@ describe('scripts/leave.sh', () => {
     folder = mkdtempSync(join(tmpdir(), 'rollcall-leave-'))
     symlinkSync(join(root, 'scripts'), join(folder, 'scripts'))
     for (const each of ['bin', 'compose']) mkdirSync(join(folder, each))
-    for (const name of ['ip', 'iptables-save', 'nft', 'systemctl']) program(name, 'exit 1')
+    for (const name of ['getent', 'ip', 'iptables-save', 'nft', 'systemctl']) program(name, 'exit 1')
     deployedProjects('')
     writeFileSync(
       join(folder, 'compose/.env'),
@@ -106,7 +107,10 @@ describe('scripts/leave.sh', () => {
   afterEach(() => rmSync(folder, { recursive: true, force: true }))
 
   const leave = async (words = '', answers = '', responses: Responses = {}) => {
-    writeFileSync(join(folder, 'bin/docker'), docker.replace('ANSWERS', answers))
+    writeFileSync(
+      join(folder, 'bin/docker'),
+      docker.replace('ANSWERS', () => answers),
+    )
     chmodSync(join(folder, 'bin/docker'), 0o755)
     const agent = await scriptedAgent({ ...healthyCluster, ...responses })
     const script = spawn(`${folder}/scripts/leave.sh`, words.split(' ').filter(Boolean), {
@@ -120,6 +124,7 @@ describe('scripts/leave.sh', () => {
         ...fastClock(60),
       },
     })
+    writeFileSync(join(folder, 'pid'), `${script.pid}`)
     const [stdout, stderr, [code]] = await Promise.all([
       text(script.stdout),
       text(script.stderr),
@@ -134,7 +139,122 @@ describe('scripts/leave.sh', () => {
   const addSettings = (text: string) => writeFileSync(join(folder, 'compose/.env'), text, { flag: 'a' })
   const settings = () => parseEnv(readFileSync(join(folder, 'compose/.env')), '.env').values
 
+  describe("with the cluster's secrets", () => {
+    let disk: LeavingDisk
+    const recoveryProcess = (Node: string, settings: string, Status = 'passing') => ({
+      Node: { Node },
+      Service: { Meta: { settings } },
+      Checks: [{ Status }],
+    })
+    const reports = (...instances: object[]): Responses => ({ 'GET /v1/health/service/rollcall-recovery': instances })
+    const held = reports(recoveryProcess('host2', 'c1 7'))
+    const settingsFile = 'projects/.recovery/settings.json'
+    beforeEach(() => {
+      disk = new LeavingDisk(`${folder}/disk`)
+      disk.fill()
+    })
+
+    it("deletes them after both confirmations, and keeps the user's data", async () => {
+      addSettings('AGENT_TOKEN=SECRET\n')
+      const data = disk.filesWith('DATA')
+      const { code, output } = await leave('', disk.dockerCases('confirmed'), held)
+      assert.equal(code, 0, output)
+      assert.deepEqual(disk.filesWith('SECRET'), [])
+      assert.deepEqual(disk.filesWith('DATA'), data)
+      assert.equal(settings().AGENT_TOKEN, '')
+      assert.doesNotMatch(output, /SECRET|kept the (agent|backup password)/)
+      matchSnapshot(linesWith(output, 'deleted'))
+    })
+
+    it('keeps them all on the last host, and says how to delete them', async () => {
+      const secrets = disk.filesWith('SECRET')
+      const lastHost = { ...voters(true), 'GET /v1/agent/members': members(1).slice(0, 1) }
+      const { code, output } = await leave('--yes', disk.dockerCases('unconfirmed'), lastHost)
+      assert.equal(code, 0, output)
+      assert.deepEqual(disk.filesWith('SECRET'), secrets)
+      matchSnapshot(linesWith(output, 'no remaining'))
+    })
+
+    it('deletes them without a confirmation for --purge, except for the backup password', async () => {
+      const { code, output } = await leave('--purge', disk.dockerCases('unconfirmed'), reports())
+      assert.equal(code, 0, output)
+      assert.deepEqual(disk.filesWith('SECRET'), [settingsFile])
+    })
+
+    for (const [title, instances] of [
+      ['an older version', [recoveryProcess('host2', 'c1 6')]],
+      ['the settings of another cluster', [recoveryProcess('host2', 'c2 8')]],
+      ['the report of a failed host', [recoveryProcess('host2', 'c1 7', 'critical')]],
+      ['a report without settings', [recoveryProcess('host2', '')]],
+      ['a report that may rely on this host', [recoveryProcess('host1', 'c1 7'), recoveryProcess('host2', 'c1 7')]],
+    ] as const)
+      it(`keeps the backup password if it finds only ${title}`, async () => {
+        const { code, output } = await leave('', disk.dockerCases('confirmed'), reports(...instances))
+        assert.equal(code, 0, output)
+        assert.deepEqual(disk.filesWith('SECRET'), [settingsFile])
+        assertMentions(output, 'rm /var/lib/rollcall-projects/.recovery/settings.json')
+      })
+
+    it('deletes earlier settings, and keeps a damaged file and the password of another cluster', async () => {
+      disk.write(`${settingsFile}.1`, '{"cluster":"c1","version":3,"password":"SECRET"}')
+      disk.write(`${settingsFile}.2`, '{"cluster":"c0","version":3,"password":"SECRET"}')
+      disk.write(`${settingsFile}.3`, '{"password":"SECRET')
+      await leave('', disk.dockerCases('confirmed'), held)
+      assert.deepEqual(disk.filesWith('SECRET'), [`${settingsFile}.2`, `${settingsFile}.3`])
+    })
+
+    it("empties a volume that a user's container has mounted", async () => {
+      const isInUse = '"volume rm rollcall_client-credentials" | "volume rm rollcall_registry-data") exit 1 ;;'
+      const { code, output } = await leave('', isInUse + disk.dockerCases('confirmed'), held)
+      assert.equal(code, 0, output)
+      assert.deepEqual(disk.filesWith('SECRET'), [])
+    })
+
+    for (const [title, step] of [
+      ['the removal of the containers', '"rm -fv c1"*'],
+      ['the deletion of the plans', 'run*.recovery/plans*'],
+      ['the deletion of a volume', '"volume rm rollcall_traefik-acme"'],
+    ])
+      it(`ends without them if it is repeated after an interruption at ${title}`, async () => {
+        const killed = await leave(
+          '',
+          `${step}) kill -9 "$(<${folder}/pid)"; exit 1 ;; ${disk.dockerCases('confirmed')}`,
+          held,
+        )
+        assert.equal(killed.code, null, killed.output)
+        assert.notDeepEqual(disk.filesWith('SECRET'), [])
+        const { code, output } = await leave('', disk.dockerCases('confirmed'), held)
+        assert.equal(code, 0, output)
+        assert.deepEqual(disk.filesWith('SECRET'), [])
+      })
+
+    it('deletes nothing in a dry run', async () => {
+      const secrets = disk.filesWith('SECRET')
+      const { output } = await leave('--dry-run', disk.dockerCases('confirmed'), held)
+      assertMentions(output, 'Delete the backup password', "Delete the cluster's secrets")
+      assert.deepEqual(disk.filesWith('SECRET'), secrets)
+    })
+
+    it("deletes the settings of a plugin that uses this host's agent, but not those for another cluster", async () => {
+      const connect = (user: string, url: string) =>
+        disk.write(
+          `${user}/.docker/rollcall/settings.json`,
+          JSON.stringify({ hosts: [{ name: 'host1', url }], token: 'SECRET' }),
+        )
+      connect('local', 'unix:///var/run/docker.sock')
+      connect('remote', 'ssh://root@other')
+      program('getent', `printf 'user:x:1:1::${disk.root}/%s:/bin/sh\\n' local remote absent`)
+      await leave('', disk.dockerCases('confirmed'), held)
+      assert.deepEqual(disk.filesWith('SECRET'), ['remote/.docker/rollcall/settings.json'])
+    })
+  })
+
   describe('with the secrets of an entry host', () => {
+    const leaveAs = (departure: 'confirmed' | 'unconfirmed') => {
+      const disk = new LeavingDisk(`${folder}/disk`)
+      disk.write('rollcall_registry-data/node.json', '{}')
+      return leave('', disk.dockerCases(departure))
+    }
     const hookSettings = 'compose/entry-hook.env'
     const dnsCredentials = 'compose/dns-challenge.env'
     const exists = (path: string) => existsSync(join(folder, path))
@@ -148,7 +268,7 @@ describe('scripts/leave.sh', () => {
 
     it('deletes the copies that join.sh has made, and the settings that need the copies', async () => {
       saveAsJoinDoes()
-      const { code, output } = await leave()
+      const { code, output } = await leaveAs('confirmed')
       assert.equal(code, 0, output)
       assert.deepEqual([hookSettings, dnsCredentials].filter(exists), [])
       const { ENTRY_HOOK, ENTRY_HOOK_SETTINGS, ACME_DNS_PROVIDER, ACME_DNS_CREDENTIALS } = settings()
@@ -156,11 +276,17 @@ describe('scripts/leave.sh', () => {
       matchSnapshot(output.split('\n').filter((line) => line.includes('secret')))
     })
 
+    it('keeps the copies on the last host', async () => {
+      saveAsJoinDoes()
+      await leaveAs('unconfirmed')
+      assert.deepEqual([hookSettings, dnsCredentials].filter(exists), [hookSettings, dnsCredentials])
+    })
+
     it('keeps a file that the user has written there, and a copy that the user has changed', async () => {
       writeFileSync(join(folder, hookSettings), 'TOKEN=secret', { mode: 0o600 })
       saveAsJoinDoes()
       writeFileSync(join(folder, dnsCredentials), 'KEY=renewed')
-      const { output } = await leave()
+      const { output } = await leaveAs('confirmed')
       assert.deepEqual([hookSettings, dnsCredentials].filter(exists), [hookSettings, dnsCredentials])
       assert.equal(settings().ENTRY_HOOK_SETTINGS, 'yes')
       assertMentions(output, `rm /rollcall/${hookSettings}`, `rm /rollcall/${dnsCredentials}`)
@@ -208,7 +334,7 @@ describe('scripts/leave.sh', () => {
     matchSnapshot(output)
     assertMentions(output, '1 service has no instance left: redis.', '1 service goes on elsewhere: web (host2).')
     assert.match(output, /TOLD: stop c2\n(.*\n)*TOLD: update --restart=no c1\n(.*\n)*TOLD: rm -fv c1 c2\n/)
-    assert.match(output, /docker volume rm rollcall_registry-data\n(.*\n)*.*docker image rm rollcall\/registry:latest/)
+    assert.match(output, /--purge .* rollcall_registry-data\n(.*\n)*.*docker image rm rollcall\/registry:latest/)
     assertMentions(output, 'scripts/join.sh 10.0.77.16')
     assert.match(readFileSync(join(folder, 'compose/.env'), 'utf8'), /^JOIN_IP=10\.0\.77\.16$/m)
     const again = await leave()

@@ -10,7 +10,13 @@ import { checkJoinIp } from '../../scripts/installer/lib/join-ip.ts'
 import type { AnswerTo, Ask, ClusterMember, Question } from '../../scripts/installer/lib/questions.ts'
 import { sendEntrySettings } from '../../scripts/installer/remote/delivery.ts'
 import { Machine } from '../../scripts/installer/remote/machine.ts'
-import { correctJoinIp, deleteEntrySecrets } from '../../scripts/installer/remote/removed-host.ts'
+import {
+  correctJoinIp,
+  deleteEntrySecrets,
+  deleteHeldSettings,
+  deleteKeptSecrets,
+} from '../../scripts/installer/remote/removed-host.ts'
+import { LeavingDisk } from './leaving-disk.ts'
 
 type Answers = { [Q in Question]?: AnswerTo<Q> }
 
@@ -120,5 +126,83 @@ describe('the cleanup over SSH', () => {
     await sendEntrySettings(host, entry)
     assert.equal(existsSync(host.path('entry-hook.env.copied')), true)
     assert.equal(existsSync(host.path('dns-challenge.env.copied')), false)
+  })
+})
+
+describe("the plugin's deletion of the cluster's secrets", () => {
+  /** A host whose Docker has the volumes and directories of a disk, and whose agent has fixed answers. */
+  class DiskHost extends Machine {
+    readonly disk: LeavingDisk
+    readonly #answers: Answers
+
+    constructor(folder: string, answers: Answers) {
+      super('')
+      this.disk = new LeavingDisk(folder)
+      this.#answers = answers
+    }
+
+    override run({ words }: Command) {
+      if (words[0] === 'ls') return super.run(command`ls -d ${this.disk.root}/projects`)
+      if (words[0] !== 'docker')
+        return super.run(command`echo ${JSON.stringify(this.#answers[words.at(-2) as Question]) ?? ''}`)
+      return super.run(command`bash -c ${`case "$*" in ${this.disk.dockerCases('unconfirmed')} esac`} ${words}`)
+    }
+  }
+  const settingsFile = 'projects/.recovery/settings.json'
+  let root = ''
+  const hostNamed = (name: string, answers: Answers = {}) => {
+    const machine = new DiskHost(join(root, name), answers)
+    return {
+      name,
+      machine,
+      disk: machine.disk,
+      agent: 'c1',
+      folder: '',
+      settings: { COMPOSE_PROJECT_NAME: 'rollcall' },
+    }
+  }
+  let old: ReturnType<typeof hostNamed>
+  beforeEach(() => {
+    root = mkdtempSync(join(tmpdir(), 'rollcall-removed-'))
+    old = hostNamed('old')
+    old.disk.fill()
+    old.disk.write('rollcall_registry-data/node.json', '{"left": true}')
+  })
+  afterEach(() => rmSync(root, { recursive: true }))
+
+  it('leaves none if the remaining hosts confirm, even if one of them has no settings', async () => {
+    const data = old.disk.filesWith('DATA')
+    const witness = hostNamed('witness', { 'await-no-votes': true, 'has-leader': true })
+    const server = hostNamed('server')
+    server.disk.write(settingsFile, '{"cluster":"c1","version":8,"password":"new"}')
+    assert.deepEqual(await deleteHeldSettings(old, [witness, server]), [])
+    await deleteKeptSecrets(old, witness)
+    assert.deepEqual(old.disk.filesWith('SECRET'), [])
+    assert.deepEqual(old.disk.filesWith('DATA'), data)
+  })
+
+  it('keeps backup settings that are newer than those of the remaining hosts', async () => {
+    const server = hostNamed('server')
+    server.disk.write(settingsFile, '{"cluster":"c1","version":6,"password":"SECRET"}')
+    assert.deepEqual(await deleteHeldSettings(old, [server]), ['/var/lib/rollcall-projects/.recovery/settings.json'])
+    assert.ok(old.disk.filesWith('SECRET').includes(settingsFile))
+  })
+
+  for (const [title, answers] of [
+    ['still counts the vote', { 'await-no-votes': false, 'has-leader': true }],
+    ['has no leader', { 'await-no-votes': true, 'has-leader': false }],
+    ['does not answer', {}],
+  ] as const)
+    it(`deletes nothing while the remaining member ${title}`, async () => {
+      const secrets = old.disk.filesWith('SECRET')
+      await assert.rejects(deleteKeptSecrets(old, hostNamed('server', answers)), /server has not confirmed/)
+      assert.deepEqual(old.disk.filesWith('SECRET'), secrets)
+    })
+
+  it('deletes nothing of an agent that has not left', async () => {
+    old.disk.write('rollcall_registry-data/node.json', '{"left": false}')
+    const secrets = old.disk.filesWith('SECRET')
+    await deleteKeptSecrets(old, hostNamed('server', { 'await-no-votes': true, 'has-leader': true }))
+    assert.deepEqual(old.disk.filesWith('SECRET'), secrets)
   })
 })

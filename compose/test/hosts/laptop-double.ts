@@ -152,7 +152,11 @@ export class LaptopDouble implements Laptop {
     throw new Error('the double has no tunnel')
   }
 
-  deleteEntrySecrets(removed: Server): Promise<string[]> {
+  deleteBackupSettings(leaving: Server): Promise<string[]> {
+    return doubleOf(leaving).run(() => [])
+  }
+
+  deleteKeptSecrets(removed: Server): Promise<string[]> {
     return doubleOf(removed).run(() => [])
   }
 

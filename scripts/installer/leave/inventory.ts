@@ -2,15 +2,17 @@
 import { existsSync, rmSync } from 'node:fs'
 import { installedPlugins } from '../host/docker-plugin.ts'
 import { entryContainers, entryPath, sayKeptSecrets, traefikContainer } from '../host/entry-containers.ts'
-import { kindOf, permits, textOf } from '../host/files.ts'
+import { permits } from '../host/files.ts'
 import { installedCommands } from '../host/host-commands.ts'
 import type { Installation } from '../host/installation.ts'
 import { printError, say } from '../host/terminal.ts'
 import { type Command, command, docker, showErrors } from '../lib/command.ts'
-import { copyMark, copyMarkPath, secretFiles } from '../lib/entry-secrets.ts'
+import { copyMarkPath, secretFiles } from '../lib/entry-secrets.ts'
 import { entryFiles } from '../lib/entry-settings.ts'
 import { fail } from '../lib/errors.ts'
 import { linesOf, shellQuoted, wordsOf } from '../lib/text.ts'
+import { ownVolumesIn, volumeList } from '../remote/cluster-secrets.ts'
+import { copiedSecrets } from './secrets.ts'
 
 /** The services that the agent does not need. */
 export const programServices = ['registrator', 'distributed_app', 'distributed_client', 'socket-proxy', 'starter']
@@ -44,32 +46,7 @@ export function ownContainers(
     )
 }
 
-export const ownVolumes = ({ project }: Installation): string[] =>
-  docker`volume ls --filter label=com.docker.compose.project=${project} --format '{{.Name}} {{.Label "com.docker.compose.volume"}}'`
-    .must()
-    .match(
-      /^\S+(?= (registry-data|network-data|host-dns|traefik-acme|(registrator|app|client|network)-credentials)$)/gm,
-    ) ?? []
-
-/** The secrets that Rollcall has copied to this host, and that the user has not changed since. */
-const copiedSecrets = (host: Installation): typeof secretFiles =>
-  secretFiles.filter(({ file }) => {
-    const path = entryPath(host, file)
-    return kindOf(path) === 'file' && textOf(copyMarkPath(path)) === copyMark(textOf(path))
-  })
-
-export const hasCopiedSecrets = (host: Installation): boolean => copiedSecrets(host).length > 0
-
-export function deleteCopiedSecrets(host: Installation): void {
-  for (const { file, unset, options } of copiedSecrets(host)) {
-    if (host.hasSettings) host.update(unset)
-    const path = entryPath(host, file)
-    for (const each of [path, copyMarkPath(path)]) rmSync(each)
-    say(
-      `deleted compose/${entryFiles[file]}, the copy of a secret. If this host becomes an entry host again, pass ${options} to scripts/join.sh`,
-    )
-  }
-}
+export const ownVolumes = ({ project }: Installation): string[] => ownVolumesIn(volumeList(project).must())
 
 export function purge(host: Installation): void {
   const volumes = ownVolumes(host)
@@ -96,7 +73,8 @@ export function purge(host: Installation): void {
     for (const each of new Set([path, path.replace('/.installed/compose/', '/compose/')])) rmSync(each, { force: true })
 }
 
-export function sayWhatGoes(host: Installation, purges: boolean): void {
+/** @param hasSuccessor another member may confirm that it has the cluster's data */
+export function sayWhatGoes(host: Installation, purges: boolean, hasSuccessor = false): void {
   const list = (kind: string, names: string[]): void => {
     if (names.length > 0) say(`  ${kind}: ${names.join(' ')}`)
   }
@@ -112,6 +90,8 @@ export function sayWhatGoes(host: Installation, purges: boolean): void {
   list('the containers of the entry point', entryContainers())
   list('commands', [...installedCommands(), ...installedPlugins()])
   if (!purges) {
+    if (!hasSuccessor) return
+    list("volumes, with the agent's data and the cluster's secrets", ownVolumes(host))
     list(
       'copies of secrets',
       copiedSecrets(host).map(({ file }) => `compose/${entryFiles[file]}`),
@@ -136,10 +116,14 @@ export function sayKeptProjects(): void {
     )
 }
 
-export function sayWhatStays(host: Installation, purges: boolean): void {
+/** @param isForgotten the cluster's secrets are deleted, so a volume that a container still uses is empty */
+export function sayWhatStays(host: Installation, purges: boolean, isForgotten: boolean): void {
   const volumes = ownVolumes(host).join(' ')
   const images = ownImages().join(' ')
-  if (volumes) say(`kept Rollcall's data and credentials. To delete them: docker volume rm ${volumes}`)
+  if (volumes && !isForgotten && !purges)
+    say(
+      `kept the agent's data and the cluster's secrets, because no remaining member has confirmed that it has them. If the cluster works without this host, or you no longer need it, run scripts/leave.sh --purge to delete the volumes ${volumes}`,
+    )
   if (images && purges) {
     const users = docker`ps -a ${wordsOf(images).map((image) => ['--filter', `ancestor=${image}`])} --format {{.Names}}`
       .lines()
@@ -158,7 +142,7 @@ export function sayWhatStays(host: Installation, purges: boolean): void {
   sayKeptProjects()
   if (mayHaveFiles('/var/lib/rollcall-backups'))
     say(
-      'kept the backups that other hosts have sent here. To delete them, run this as root: rm -r /var/lib/rollcall-backups',
+      'kept the backups that other hosts have sent here, which need the backup password. To delete them, run this as root: rm -r /var/lib/rollcall-backups',
     )
   // Such a tag may be the only name of one of the user's images.
   const tags = allImages().filter((name) => name.includes(':rollcall-revision-'))
@@ -172,8 +156,8 @@ export function sayWhatStays(host: Installation, purges: boolean): void {
     say(
       `kept the scripts and Compose files. To delete them: rm -r ${shellQuoted(`${host.root}/scripts`)} ${shellQuoted(`${host.root}/compose`)}`,
     )
-  if (!purges && (volumes || images || host.hasSettings))
-    say('to delete the data, images and settings in one step, run scripts/leave.sh --purge')
+  if (!purges && (images || host.hasSettings))
+    say('to delete the images and settings in one step, run scripts/leave.sh --purge')
   for (const folder of ['systemd/resolved.conf.d', 'dnsmasq.d', 'unbound/unbound.conf.d', 'bind'])
     if (existsSync(`/etc/${folder}/consul.conf`))
       say(

@@ -18,8 +18,6 @@ import { linesOf } from '../lib/text.ts'
 import { within } from '../lib/waiting.ts'
 import { announceDockerDns, undoDockerDns } from './docker-dns.ts'
 import {
-  deleteCopiedSecrets,
-  hasCopiedSecrets,
   ownContainers,
   ownVolumes,
   programServices,
@@ -30,6 +28,7 @@ import {
 } from './inventory.ts'
 import type { LeaveOptions } from './options.ts'
 import { confirmRemoval, sayJoinAddresses, weighRemoval } from './risks.ts'
+import { forgetBackupSettings, forgetSecrets } from './secrets.ts'
 
 interface Membership {
   /** The token with which the agent can leave; empty for its own token. Undefined if the agent has left or does not respond. */
@@ -49,13 +48,13 @@ export async function leaveHere(host: Installation, agent: string, options: Leav
   const undoDns = async (): Promise<void> => {
     dnsAdvice = await undoDockerDns(host, options)
   }
+  let isForgotten = false
+  const forget = async (): Promise<void> => {
+    isForgotten = await forgetSecrets(host, options.purges)
+  }
   const phases = [
     hasContainers ? planDeparture(host, agent, options, membership) : planCleanup(host, options, isInstalled),
-    phase(
-      "Delete the copies of the entry point's secrets",
-      () => deleteCopiedSecrets(host),
-      !options.purges && hasCopiedSecrets(host),
-    ),
+    phase("Delete the cluster's secrets, if a remaining member has confirmed that it has them", forget, isInstalled),
     phase('Remove the commands "registry" and "registrator"', removeCommands),
     phase('Remove "docker rollcall"', removePlugin),
     phase(
@@ -67,7 +66,7 @@ export async function leaveHere(host: Installation, agent: string, options: Leav
   ]
   await applyPhases(phases.flat(), options.isDryRun)
   if (options.isDryRun) return
-  if (isInstalled) sayWhatStays(host, options.purges)
+  if (isInstalled) sayWhatStays(host, options.purges, isForgotten)
   else sayKeptProjects()
   if (dnsAdvice) say(dnsAdvice)
   const { otherMember } = membership
@@ -80,7 +79,9 @@ export async function leaveHere(host: Installation, agent: string, options: Leav
     )
   else
     say(
-      `to add this host to the cluster again, run "scripts/join.sh ${options.purges && host.isSecure ? `--secure ${otherMember} TOKEN` : otherMember}"`,
+      host.isSecure
+        ? `to add this host to the cluster again, run "scripts/join.sh --secure ${otherMember} TOKEN" with a new join token`
+        : `to add this host to the cluster again, run "scripts/join.sh ${otherMember}"`,
     )
 }
 
@@ -130,7 +131,7 @@ function planDeparture(
   options: LeaveOptions,
   { token, otherMember, risk }: Membership,
 ): Phase[] {
-  sayWhatGoes(host, options.purges)
+  sayWhatGoes(host, options.purges, Boolean(otherMember))
   sayNetworkGuests(host)
   announceDockerDns(host, options)
   confirmRemoval(options, 'Continue?', risk)
@@ -140,6 +141,11 @@ function planDeparture(
     // The other entry hosts take over while this host's Traefik still works.
     phase('Hand the entry point over to the other hosts', () => removeEntryPoint(host)),
     phase('Remove the private network', removeNetwork, !host.isInTunnel),
+    phase(
+      'Delete the backup password, if a remaining host has it',
+      () => forgetBackupSettings(host, agent, token ?? ''),
+      Boolean(otherMember),
+    ),
     phase('Leave the cluster', async () => {
       // The first host joins nobody, so a later start would create another cluster.
       if (otherMember && permits(host.envPath, 'W_OK') && !host.setting('JOIN_IP')) host.write({ JOIN_IP: otherMember })

@@ -66,6 +66,11 @@ export interface Questions {
   'remove-member'(args: { host: string }): Removal
   /** Waits until there is a leader, and none of the hosts votes. */
   'await-no-votes'(args: { hosts: string[]; seconds: number }): boolean
+  /**
+   * Withdraws the report of this host's recovery process, and then returns the backup settings that other hosts report. Of several hosts
+   * that leave at once, one therefore finds no report, and keeps its settings.
+   */
+  'give-up-backup-settings'(args: { host: string }): SettingsVersion[]
   /** Makes the agent leave the cluster and exit. */
   leave(args: NoArguments): { ok: true } | { ok: false; httpStatus: number }
 }
@@ -140,6 +145,12 @@ export interface Traces {
   inCatalog: boolean
   inTunnel: boolean
   tokens: number
+}
+
+/** Identifies the backup settings. With the same `cluster`, a higher version replaces the lower versions. */
+export interface SettingsVersion {
+  cluster: string
+  version: number
 }
 
 export type FoundHost =

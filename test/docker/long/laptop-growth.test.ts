@@ -5,6 +5,7 @@ import { writeFileSync } from 'node:fs'
 import { SystemLaptop } from '../../../compose/deploy/src/cli/installation/ssh/system-laptop.ts'
 import { machineContract } from '../../../compose/test/hosts/machine-contract.ts'
 import { assertMentions } from '../../mentions.ts'
+import { secretsOnHost } from '../cluster-secrets.ts'
 import { Project } from '../deploy/project.ts'
 import { floatingAddress } from '../host-loss/entry-cluster.ts'
 import { addresses, type HostName, skipAfterFailure, until } from '../hosts.ts'
@@ -31,6 +32,9 @@ describe('a server with a site that a laptop turns into a cluster', () => {
   /** A copied snapshot has another ID, but keeps the time of its file. */
   const arrivals = (at: HostName) =>
     hosts.type(at, 'stat -c %Y /var/lib/rollcall-backups/notes.web/snapshots/*').split('\n') as [string]
+
+  const searchForSecrets = (at: HostName, members: HostName[]) =>
+    secretsOnHost(hosts, at, { members, managementToken: cluster.network.managementToken })
 
   /** Cuts the laptop off when the step begins. */
   async function interrupt(words: string, step: string): Promise<void> {
@@ -115,7 +119,9 @@ describe('a server with a site that a laptop turns into a cluster', () => {
 
   it('keeps the received backups when the running second host is replaced', async () => {
     const before = arrivals('host2')
+    const remainingSecrets = searchForSecrets('host2', ['host1', 'host2'])
     await host('replace --purge host2 root@host3', 3)
+    assert.deepEqual(remainingSecrets(), [])
     assertMentions(arrivals('host3'), ...before)
     assert.equal(hosts.type('host2', 'ls -A /var/lib/rollcall-backups'), '')
     assert.deepEqual(voters('host1'), ['host1', 'host3'])
@@ -135,7 +141,10 @@ describe('a server with a site that a laptop turns into a cluster', () => {
   it('moves its data and Traefik when the only host is replaced', async () => {
     await notes.compose('exec -T web sh -c "printf newest >/data/note"')
     const before = arrivals('host3')
+    const remainingSecrets = searchForSecrets('host3', ['host3'])
+    assertMentions(remainingSecrets(), 'backup setting', 'WireGuard key')
     await host('replace host3 root@host2', 3)
+    assert.deepEqual(remainingSecrets(), [])
     assertMentions(arrivals('host2'), ...before)
     await untilPage('host2', 'newest')
     assert.deepEqual(voters('host2'), ['host2'])

@@ -7,12 +7,13 @@ scripts/leave.sh says what it means for the cluster, takes the host out, and say
     leave:   1 service goes on elsewhere: web (host2).
     leave: 2 of 3 servers will remain. The cluster will not tolerate a failure: writes will fail while a server is down
     leave: the following parts of Rollcall will be removed from this host:
+    leave:   volumes, with the agent's data and the cluster's secrets: rollcall_registry-data
     leave: host1 has left the cluster. Rollcall's containers were removed; your own containers were not
-    leave: kept Rollcall's data and credentials. To delete them: docker volume rm rollcall_registry-data
+    leave: kept the agent's data and the cluster's secrets, because no remaining member has confirmed that it has them. If the cluster works without this host, or you no longer need it, run scripts/leave.sh --purge to delete the volumes rollcall_registry-data
     leave: kept Rollcall's images. To delete them: docker image rm rollcall/registry:latest
     leave: kept the settings in compose/.env
     leave: kept the scripts and Compose files. To delete them: rm -r /rollcall/scripts /rollcall/compose
-    leave: to delete the data, images and settings in one step, run scripts/leave.sh --purge
+    leave: to delete the images and settings in one step, run scripts/leave.sh --purge
     leave: the other hosts do not need host1 to find each other. However, a host whose JOIN_IP in compose/.env is the address of host1 will log join
     leave: errors, and cannot rejoin if it loses its data. On such a host, run "scripts/join.sh ADDRESS" with the address of a current member
     leave: to add this host to the cluster again, run "scripts/join.sh 10.0.77.16"
@@ -21,11 +22,11 @@ scripts/leave.sh says what it means for the cluster, takes the host out, and say
     TOLD: rm -fv c1 c2
   - |
     leave: Rollcall's containers have already been removed from this host
-    leave: kept Rollcall's data and credentials. To delete them: docker volume rm rollcall_registry-data
+    leave: kept the agent's data and the cluster's secrets, because no remaining member has confirmed that it has them. If the cluster works without this host, or you no longer need it, run scripts/leave.sh --purge to delete the volumes rollcall_registry-data
     leave: kept Rollcall's images. To delete them: docker image rm rollcall/registry:latest
     leave: kept the settings in compose/.env
     leave: kept the scripts and Compose files. To delete them: rm -r /rollcall/scripts /rollcall/compose
-    leave: to delete the data, images and settings in one step, run scripts/leave.sh --purge
+    leave: to delete the images and settings in one step, run scripts/leave.sh --purge
 scripts/leave.sh names the services of a host whose agent cannot say what they lose:
   - - "leave: services that have an instance on this host: redis, web"
 scripts/leave.sh ends the private network of a host whose registry cannot be told, unless containers are in it:
@@ -79,8 +80,15 @@ scripts/leave.sh refuses another host without the token for it:
   - "scripts/leave.sh: removing a host from a secured cluster requires the management token. Run: CONSUL_HTTP_TOKEN=… scripts/leave.sh host2"
 scripts/leave.sh refuses a leave that its token does not allow:
   - "scripts/leave.sh: the token of the agent on this host does not have permission to leave the cluster; use a token with agent:write, such as the management token: CONSUL_HTTP_TOKEN=… scripts/leave.sh"
+scripts/leave.sh with the cluster's secrets deletes them after both confirmations, and keeps the user's data:
+  - - "leave: deleted the backup password and the targets' credentials, which a remaining host has too"
+    - "leave: deleted the value of AGENT_TOKEN from compose/.env"
+    - "leave: deleted the cluster's tokens and keys, the agent's data and Traefik's certificates from this host"
+scripts/leave.sh with the cluster's secrets keeps them all on the last host, and says how to delete them:
+  - - "leave: kept the backup password and the targets' credentials, because no remaining host has confirmed that it has them. No backup can be read without the password. After you have saved it, run this as root: rm /var/lib/rollcall-projects/.recovery/settings.json"
+    - "leave: kept the agent's data and the cluster's secrets, because no remaining member has confirmed that it has them. If the cluster works without this host, or you no longer need it, run scripts/leave.sh --purge to delete the volumes rollcall_client-credentials rollcall_registrator-credentials rollcall_registry-data rollcall_traefik-acme"
 scripts/leave.sh with the secrets of an entry host deletes the copies that join.sh has made, and the settings that need the copies:
-  - - "leave:   copies of secrets: compose/entry-hook.env compose/dns-challenge.env"
+  - - "leave:   volumes, with the agent's data and the cluster's secrets: rollcall_registry-data"
     - "leave: deleted compose/entry-hook.env, the copy of a secret. If this host becomes an entry host again, pass --entry-hook and --hook-settings to scripts/join.sh"
     - "leave: deleted compose/dns-challenge.env, the copy of a secret. If this host becomes an entry host again, pass --dns-challenge and --dns-credentials to scripts/join.sh"
     - "leave: kept the unused entry hook, which may contain a secret. To delete it: rm /rollcall/compose/entry-hook"

@@ -1,7 +1,7 @@
 /**
  * Brings the repositories of a host that is about to leave to the other hosts. The recovery process passes on each history that has a
  * receiver. The rest travels as a tar archive through this machine, which needs no password, and keeps the times of arrival.
- * The leaving host keeps its copy of those repositories.
+ * The leaving host keeps its copy of those repositories. All hosts get the backup password, which the leaving host will delete.
  */
 
 import { dataSetNamed, repositoriesDirectory } from 'rollcall-core/model/backups/recovery-plan'
@@ -10,6 +10,7 @@ import { isProjectName } from 'rollcall-core/model/host-paths'
 import { fail } from 'rollcall-installer/lib/errors'
 import { inParallel } from 'rollcall-installer/lib/waiting'
 import { dataOnHost } from '../../model/recorded-data.ts'
+import { readSettings, settingsVersion } from '../../resources/backups/backup-settings.ts'
 import { RecoveryHosts } from '../../resources/backups/recovery-hosts.ts'
 import type { Resources } from '../../resources/resources.ts'
 import { passHistories, rewriteBackupPlans } from '../commands/backups/pass-histories.ts'
@@ -36,6 +37,7 @@ export async function evacuateBackups(cluster: Resources, host: Keeper, others: 
   const remaining = (await host.machine.backups.repositories()).filter(({ snapshotIds }) => snapshotIds.length > 0)
   const recovery = new RecoveryHosts(cluster)
   try {
+    await spreadSettings(cluster, recovery)
     for (const repository of remaining) {
       const destinations = await inParallel(others, async ({ name, machine }) => ({
         name,
@@ -49,6 +51,16 @@ export async function evacuateBackups(cluster: Resources, host: Keeper, others: 
   } finally {
     await recovery.close()
   }
+}
+
+/** A host that has just joined may lack the settings. After a failure, the leaving host keeps its copy. */
+async function spreadSettings(cluster: Resources, recovery: RecoveryHosts): Promise<void> {
+  const warn = (error: unknown): undefined =>
+    void cluster.log(`Warning: cannot pass the backup password on: ${messageOf(error)}`)
+  const version = await settingsVersion(cluster, 'consistent')
+  const settings = version > 0 ? await readSettings(recovery, version).catch(warn) : undefined
+  if (settings === undefined) return
+  for (const host of await recovery.capable()) await recovery.call(host, 'writeSettings', settings).catch(warn)
 }
 
 const projectOf = ({ name }: StoredRepository): string => name.replace(/\..*/, '')

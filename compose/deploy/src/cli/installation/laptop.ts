@@ -35,8 +35,13 @@ export interface Laptop {
   shareImages(request: ImageSharing): Promise<void>
   /** During the work, a port on the loopback of `host` leads to the same port of `member`. */
   forwardPort(host: Server, member: Server, port: number, work: () => Promise<void>): Promise<void>
-  /** Deletes the secrets of the entry point that a remaining host has too. @returns the paths of the other secrets */
-  deleteEntrySecrets(removed: Server, remaining: readonly Server[]): Promise<string[]>
+  /** Deletes the backup settings that a remaining host has too. @returns the paths of the other settings */
+  deleteBackupSettings(leaving: Server, remaining: readonly Server[]): Promise<string[]>
+  /**
+   * Deletes what leave.sh has kept of the secrets. Fails unless the first remaining host confirms the removal.
+   * @returns the paths of the entry point's secrets that no remaining host has
+   */
+  deleteKeptSecrets(removed: Server, remaining: readonly Server[]): Promise<string[]>
 }
 
 export interface ExaminationOptions {

@@ -25,8 +25,9 @@ export function leavingPhases(
     : []
   const uninstall = async (host: Server): Promise<void> => {
     if (!remnant) await requireSafeRemoval(host)
+    const keptSettings = await laptop.deleteBackupSettings(host, staying)
     await host.machine.leave({ deletesData: flags.has('purge') })
-    for (const path of await laptop.deleteEntrySecrets(host, staying))
+    for (const path of [...keptSettings, ...(await laptop.deleteKeptSecrets(host, staying))])
       printError(
         `Warning: ${name} keeps the secrets in ${path}, which may be the only copy. Save that file, and delete it there.`,
       )
@@ -34,7 +35,7 @@ export function leavingPhases(
   return [
     server
       ? phase(
-          `Uninstall Rollcall from ${name}, and ${flags.has('purge') ? 'delete' : 'keep'} the data of its agent`,
+          `Uninstall Rollcall from ${name}, and delete the cluster's secrets${flags.has('purge') ? " and Rollcall's images" : ''} there`,
           () => uninstall(server),
         )
       : [],

@@ -11,7 +11,7 @@ import { inParallel } from 'rollcall-installer/lib/waiting'
 import { copyFiles } from 'rollcall-installer/remote/delivery'
 import { type ExaminedHost, examine, examineAll } from 'rollcall-installer/remote/facts'
 import { Machine } from 'rollcall-installer/remote/machine'
-import { deleteEntrySecrets } from 'rollcall-installer/remote/removed-host'
+import { deleteEntrySecrets, deleteHeldSettings, deleteKeptSecrets } from 'rollcall-installer/remote/removed-host'
 import { systemClock } from '../../../engine/clock.ts'
 import { type Resources, resourcesOf } from '../../../resources/resources.ts'
 import { connectCluster } from '../../access/connect.ts'
@@ -114,7 +114,13 @@ export class SystemLaptop implements Laptop {
     await work().finally(undo)
   }
 
-  deleteEntrySecrets(removed: Server, remaining: readonly Server[]): Promise<string[]> {
+  deleteBackupSettings(leaving: Server, remaining: readonly Server[]): Promise<string[]> {
+    return deleteHeldSettings(shellOf(leaving), remaining.map(shellOf))
+  }
+
+  async deleteKeptSecrets(removed: Server, remaining: readonly Server[]): Promise<string[]> {
+    // A host that has joined in this command has a new agent.
+    await deleteKeptSecrets(shellOf(removed), await examine(shellOf(remaining[0] as Server).machine))
     return deleteEntrySecrets(shellOf(removed), remaining.map(shellOf))
   }
 }
