@@ -4,6 +4,7 @@ import { Failure, fail } from 'rollcall-installer/lib/errors'
 import { type Phase, phase } from 'rollcall-installer/lib/phases'
 import { unmarkHost } from '../../store/host-records.ts'
 import { memberAddress } from './address-choices.ts'
+import { exclusionPhase } from './allowed-sources.ts'
 import { saveHostList } from './connected-cluster.ts'
 import type { Departure } from './departure.ts'
 import { namesOf, type Server } from './host-machine.ts'
@@ -49,6 +50,7 @@ export function leavingPhases(
     phase(`Remove the address of ${name} from the settings of ${namesOf(staying)}`, async () => {
       for (const host of staying) await correctJoinAddresses(host, name)
     }),
+    exclusionPhase(address, staying),
   ].flat()
 }
 
