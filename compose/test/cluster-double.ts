@@ -18,6 +18,7 @@ import { Logins } from '../deploy/src/cli/access/logins.ts'
 export const tokens = {
   management: '00000000-0000-0000-0000-00000000000a',
   deploy: '00000000-0000-0000-0000-00000000000d',
+  shared: '00000000-0000-0000-0000-00000000000e',
   host: '00000000-0000-0000-0000-00000000000f',
 }
 
@@ -28,7 +29,9 @@ export interface MachineDouble {
   /** Accepts connections, but does not respond. */
   isSilent?: boolean
   hasLeader?: boolean
-  hasDeployToken?: boolean
+  /** The agent has the previous release, and so issues no token. */
+  isOutdated?: boolean
+  hasSharedToken?: boolean
 }
 
 export class ClusterDouble {
@@ -114,12 +117,15 @@ export class ClusterDouble {
     if (machine.isSilent) return
     if (path.endsWith('/archive')) {
       const saved =
-        searchParams.get('path') === '/data/deploy-token' ? machine.hasDeployToken && tokens.deploy : tokens.host
+        searchParams.get('path') === '/data/deploy-token' ? machine.hasSharedToken && tokens.shared : tokens.host
       return this.isSecured && saved ? void response.end(`name\0\0${saved}\n\0\0`) : send({}, 404)
     }
+    if (path === '/v1/rollcall/people' && machine.isOutdated) return send('', 404)
+    if (path === '/v1/acl/token/self') return send({ Description: 'made by the user' })
+    const mayUseHostToken = request.method === 'GET' || path === '/v1/rollcall/people'
     const allowed = path.startsWith('/v1/acl/')
       ? [tokens.management]
-      : [tokens.management, tokens.deploy, ...(request.method === 'GET' ? [tokens.host] : [])]
+      : [tokens.management, tokens.deploy, tokens.shared, ...(mayUseHostToken ? [tokens.host] : [])]
     if (this.isSecured && /^\/v1\/(?!status)/.test(path) && !allowed.includes(`${token}`)) return send('denied', 403)
     if (request.method === 'PUT') {
       this.writes.push({ host: machine.name, path, body: await json(request) })

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict'
 import { readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { deployRules as installerRules } from '../../scripts/host/cluster.ts'
 import { assertMentions, mentioning } from '../../test/mentions.ts'
 import { choicesOf, parseConnectArguments } from '../deploy/src/cli/access/connect.ts'
 import { tunnelUrl } from '../deploy/src/cli/access/discovery.ts'
@@ -270,16 +269,27 @@ describe("the plugin's access to a cluster", () => {
       double.isSecured = true
     })
 
-    it('finds the token that the installer left on another host, and saves it for the user alone', async () => {
-      host1.hasDeployToken = true
+    it('gets a token from the host, and saves it for the user alone', async () => {
       assert.equal((await connect()).token, tokens.deploy)
       assert.equal(statSync(join(double.directory, 'rollcall/settings.json')).mode & 0o777, 0o600)
       assert.deepEqual(await open(), ['host2', 'host1'])
     })
 
-    it("exchanges the management token for a token with the installer's policy", async () => {
-      assert.equal((await connect({ CONSUL_HTTP_TOKEN: tokens.management })).token, tokens.deploy)
-      assert.equal((double.writes[0]!.body as { Rules: string }).Rules, installerRules)
+    it('gets a token from another host if the connected host has the previous release', async () => {
+      host2.isOutdated = true
+      assert.equal((await connect()).token, tokens.deploy)
+      assert.deepEqual(
+        double.writes.map(({ host }) => host),
+        ['host1'],
+      )
+    })
+
+    it('finds the shared token on another host of the previous release, and does not save the management token', async () => {
+      host1.isOutdated = true
+      host2.isOutdated = true
+      host1.hasSharedToken = true
+      assert.equal((await connect()).token, tokens.shared)
+      assert.equal((await connect({ CONSUL_HTTP_TOKEN: tokens.management })).token, tokens.shared)
     })
 
     const reconnect = async (saved: string, token: string, ...words: string[]) => {
@@ -294,7 +304,6 @@ describe("the plugin's access to a cluster", () => {
 
     for (const word of ['admin@192.0.2.2', 'host2=admin@192.0.2.2'])
       it(`does not receive the token of another cluster from "connect ${word}"`, async () => {
-        host1.hasDeployToken = true
         assert.equal((await reconnect('ssh://198.51.100.1', 'foreign', word)).token, tokens.deploy)
         assert.equal(double.receivedTokens.has('foreign'), false)
       })
@@ -305,8 +314,10 @@ describe("the plugin's access to a cluster", () => {
         assert.equal((await reconnect('ssh://admin@192.0.2.2', tokens.deploy, ...words)).token, tokens.deploy)
     })
 
-    it('asks for the management token if no host has a token, and saves nothing', async () => {
-      await assert.rejects(connect(), mentioning('CONSUL_HTTP_TOKEN'))
+    it('advises an upgrade if no host issues or has a token, and saves nothing', async () => {
+      host1.isOutdated = true
+      host2.isOutdated = true
+      await assert.rejects(connect(), mentioning('host1', 'host2', 'docker rollcall host upgrade'))
       assert.equal(readSettings(double.environment), undefined)
     })
   })

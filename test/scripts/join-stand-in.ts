@@ -44,7 +44,6 @@ case "$*" in
   ${agentSays('await-votes', { ok: true, voters: 3 })}
   ${agentSays('has-leader', true)}
   ${agentSays('await-row', true)}
-  ${agentSays('save-deploy-token', true)}
   ${agentSays('tunnel-obstacle', { ok: true })}
   *.node.consul*) echo '["10.0.77.16"]' ;;
   rm*) echo "TOLD: $*" >&2 ;;

@@ -73,7 +73,6 @@ export class MembershipDouble {
         }
       },
       may: () => token === managementToken,
-      'save-deploy-token': () => this.hasQuorum,
       'await-member': ({ expectedServers }) => ({
         state: this.hasQuorum ? 'member' : 'connected',
         servers: this.voters.filter(({ isAlive }) => isAlive()).length,

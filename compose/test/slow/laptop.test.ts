@@ -14,7 +14,6 @@ import { blog } from '../../../registry/test/web/sample-projects.ts'
 import { connected, Visitor } from '../../../registry/test/web/visitor.ts'
 import { assertMentions } from '../../../test/mentions.ts'
 import { until } from '../../../test/until.ts'
-import { createDeployToken } from '../../deploy/src/cli/access/deploy-token.ts'
 import { writeSettings } from '../../deploy/src/cli/access/settings.ts'
 import { LogBench } from '../log-bench.ts'
 import { type SshBench, useSsh } from '../ssh-bench.ts'
@@ -52,7 +51,9 @@ describe('the plugin on a laptop', () => {
     writeFileSync(file, JSON.stringify({ acl: { enabled: true, default_policy: 'deny', tokens } }))
     for (const host of cluster.hosts)
       host.start('-server', '-bootstrap-expect=3', `-retry-join=${cluster.host(1).address}`, `-config-file=${file}`)
-    const token = await until('a deploy token', () => createDeployToken(administrator, 'a laptop'))
+    const { SecretID: token } = await until('a deploy token', () =>
+      administrator.people.grant({ Name: 'ann@laptop', Kind: 'laptop' }),
+    )
     const hosts = cluster.hosts.map(({ name, address }) => ({ name, url: `ssh://${address}` }))
     await writeSettings(environment, { entry: hosts[0]!.url, hosts, token })
   })
@@ -122,7 +123,7 @@ describe('the plugin on a laptop', () => {
     assert.equal(statSync(file).mode & 0o777, 0o600)
     const page = await open(file.href)
     assert.equal(page.url(), url)
-    assertMentions(String(await page.locator('a.reader').textContent()), 'a laptop')
+    assertMentions(String(await page.locator('a.reader').textContent()), 'ann@laptop')
     await page.locator('nav a[href=services]').click()
     await page.waitForURL(`${url}services`)
     await assertLive(page, 'first')

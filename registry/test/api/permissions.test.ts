@@ -269,6 +269,9 @@ const others: Row[] = [
   guarded('PUT /v1/rollcall/security/rotation/retire', 'acl:write', '500'),
   everyone('POST /v1/rollcall/security/join', '400'),
   everyone('POST /v1/rollcall/security/join-tunnel', '400'),
+  guarded('GET /v1/rollcall/people', 'acl:write'),
+  guarded('PUT /v1/rollcall/people', 'acl:write', '400'),
+  guarded('DELETE /v1/rollcall/people/nobody', 'acl:write', '404'),
   guarded('PUT /v1/snapshot/part', 'acl:write', '404'),
   ...['exact?source=db&destination=web', '{{intention}}'].flatMap((which) => [
     { ...guarded(`GET /v1/connect/intentions/${which}`, ''), needs: ['service:read', 'intentions:read'] },

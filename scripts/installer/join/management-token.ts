@@ -100,21 +100,6 @@ export function createJoinToken(
   return ok ? text : undefined
 }
 
-/** Leaves a token for `docker rollcall connect`. That requires the management token, so other hosts gain no permission. */
-export async function saveDeployToken(
-  host: Installation,
-  token: ManagementToken | undefined,
-  hasLeader: boolean,
-): Promise<void> {
-  if (!host.isSecure || !knownSecret(token)) return
-  const isSaved =
-    hasLeader && (await askCluster(host.agent, 'save-deploy-token', { host: host.name }, knownSecret(token)))
-  if (!isSaved && token)
-    say(
-      'no token for "docker rollcall" was created; set CONSUL_HTTP_TOKEN to the management token when you run "docker rollcall connect"',
-    )
-}
-
 export function sayTokenUse(host: Installation, token: ManagementToken | undefined): void {
   const hasCopy = saySavedToken(host, print)
   // On a terminal, the first line with the token has scrolled away by now.

@@ -19,7 +19,7 @@ import { provideNeededImages, startProject, upgradeIfOutdated } from './containe
 import type { Decisions } from './decisions.ts'
 import { checkFloatingAddress } from './entry-point.ts'
 import type { EntryPlan } from './entry-settings.ts'
-import { type ManagementToken, saveDeployToken } from './management-token.ts'
+import type { ManagementToken } from './management-token.ts'
 import { awaitMembership, type ClusterView, leaveOutdatedCluster } from './membership.ts'
 import { setUpOtherHost, testPortsOfAllHosts } from './other-hosts.ts'
 import { isSecured, type JoinPlan } from './plan.ts'
@@ -55,10 +55,6 @@ export async function runPhases(decisions: Decisions, phase: RunPhase): Promise<
     : 'Check that containers can resolve names'
   const dns = await phase(dnsTitle, () => setUpContainerDns(plan, joined ?? unknownCluster))
   const cluster = dns?.cluster ?? unknownCluster
-  if (isSecured(plan))
-    await phase('Save a token for "docker rollcall", if the management token is known', () =>
-      saveDeployToken(host, token, cluster.hasLeader),
-    )
   const extended = await extendCluster({ plan, entry: decisions.entry, token }, phase)
   return { plan, token, cluster: extended ?? cluster, isFirewalled: dns?.isFirewalled ?? false }
 }

@@ -1,9 +1,11 @@
-/** `docker rollcall status` and `ui` with the deploy token, which `join.sh` has left on host1. */
+/** `docker rollcall status` and `ui` with a laptop's token, which host1 issues for its agent's token. */
 import type { DeployCluster } from '../deploy/cluster.ts'
 import { until } from '../hosts.ts'
 
-export const withDeployToken =
-  'CONSUL_HTTP_TOKEN=$(docker exec -u 10001 rollcall-registry-1 cat /data/deploy-token) CONSUL_HTTP_ADDR='
+const agentToken = '$(docker exec -u 10001 rollcall-registry-1 cat /data/security/tokens/agent)'
+const request = `curl -fsS --noproxy '*' -X PUT -H "X-Consul-Token: ${agentToken}" -d '{"Name":"ann@laptop","Kind":"laptop"}' http://127.0.0.1:8500/v1/rollcall/people`
+
+export const withDeployToken = `CONSUL_HTTP_TOKEN=$(${request} | grep -oE '[0-9a-f-]{36}') CONSUL_HTTP_ADDR=`
 
 /** The HTML of a page that `docker rollcall ui` serves. */
 export async function uiPage(cluster: DeployCluster, path: string): Promise<string> {

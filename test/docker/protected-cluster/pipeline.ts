@@ -43,7 +43,7 @@ function backupTests(ledger: Ledger): void {
       assertMentions(output, /^db +host1 +1 of 1 +host2$/m, /db: .* ago,/)
       return true
     })
-    assertMentions(await uiPage(cluster, 'projects/pipeline'), 'pipeline-db-1', 'docker rollcall, saved on host1')
+    assertMentions(await uiPage(cluster, 'projects/pipeline'), 'pipeline-db-1', 'docker rollcall for ann@laptop')
     // Docker 20.10 does not complete plugins.
     if (hosts.engineRelease() < 28) return
     assert.equal(await cluster.type(`${withDeployToken} docker __complete rollcall move pipeline d`), 'db\n:4')

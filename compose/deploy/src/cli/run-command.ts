@@ -76,14 +76,15 @@ async function dispatch(command: Exclude<Command, 'version'>, args: string[]): P
   if (command === 'init' || command === 'host')
     return (await import('./installation/host-command.ts')).runHostCommand(command, args)
   // ssh prompts on the terminal, whatever standard input is.
-  const logins = new Logins(process.stderr.isTTY, accessTo, command === 'connect' ? undefined : pluginDirectory(env))
+  const keptIn = command === 'connect' || command === 'disconnect' ? undefined : pluginDirectory(env)
+  const logins = new Logins(process.stderr.isTTY, accessTo, keptIn)
   // An interrupted command exits at once.
   process.once('exit', () => logins.close())
   if (command === 'connect') endKeptLogins(pluginDirectory(env))
   if (command === 'connect') return connect(env, logins, args)
-  if (command === 'disconnect') return disconnect(env)
+  if (command === 'disconnect') return disconnect(env, logins)
   if (command === 'serve') return serve(env)
-  if (command === 'access') return access(args)
+  if (command === 'access') return access(env, logins, args)
   const prepared = command === 'compose' ? await prepareCompose(args) : undefined
   if (command === 'compose' && !needsCluster(args)) {
     const empty = { hosts: new Hosts([]), registry: registryThrough([], {}), log: printError, close: () => {} }

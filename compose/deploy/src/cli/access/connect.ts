@@ -4,6 +4,7 @@ import { lookup } from 'node:dns/promises'
 import { existsSync, rmSync } from 'node:fs'
 import { hostname as ownName } from 'node:os'
 import { print, printError } from 'registrator/print'
+import { during } from 'rollcall-core/engine/activities'
 import { findAgent } from 'rollcall-core/engine/agent-container'
 import { messageOf } from 'rollcall-core/model/errors'
 import { hostsAndWitnesses, isWitnessName } from '../../engine/cluster.ts'
@@ -18,6 +19,7 @@ import type { Logins } from './logins.ts'
 import { openCluster } from './open-cluster.ts'
 import { engineUrl, parseHosts, pluginDirectory, readSettings, type Settings } from './settings.ts'
 import { sshConfiguration } from './ssh-configuration.ts'
+import { findIssuer } from './token-issuer.ts'
 
 interface ConnectRequest {
   /** The URL of any host of the cluster. Default: the saved cluster, the cluster of this host, or the first of `hosts`. */
@@ -66,14 +68,41 @@ export async function connectCluster(
   }
 }
 
-/** Changes nothing in the cluster. */
-export async function disconnect(environment: NodeJS.ProcessEnv): Promise<number> {
+export async function disconnect(environment: NodeJS.ProcessEnv, logins: Logins): Promise<number> {
   if (!existsSync(pluginDirectory(environment))) return 0
+  await revokeOwnToken(environment, logins)
   await removeContext(environment)
   endKeptLogins(pluginDirectory(environment))
   rmSync(pluginDirectory(environment), { recursive: true })
   print('Removed the settings and the context of "docker rollcall".')
   return 0
+}
+
+/** The cluster may be gone, so a failure is only a warning. */
+async function revokeOwnToken(environment: NodeJS.ProcessEnv, logins: Logins): Promise<void> {
+  const { token, laptop, hosts = [] } = intactSettings(environment) ?? {}
+  if (!token || !laptop) return
+  try {
+    const { registry, people } = await during('Revoking the token', () => findIssuer(environment, logins, hosts))
+    if (!people.some(({ Name }) => Name === laptop)) return
+    await registry.people.revoke(laptop)
+    print(`Revoked the token of ${laptop}.`)
+  } catch (error) {
+    printError(
+      `Warning: the token of this machine stays valid: ${messageOf(error)}. If the cluster still exists, run "docker rollcall access revoke ${laptop}" on a connected machine.`,
+    )
+  } finally {
+    logins.close()
+  }
+}
+
+/** Undefined for a damaged file, which the command replaces or deletes. */
+function intactSettings(environment: NodeJS.ProcessEnv): Settings | undefined {
+  try {
+    return readSettings(environment)
+  } catch {
+    return undefined
+  }
 }
 
 /** The settings for this request. The saved token is sent only to a host in the saved settings. */
@@ -82,13 +111,9 @@ export async function choicesOf(
   logins: Logins,
   { destination, hosts }: ConnectRequest,
 ): Promise<Settings> {
-  let former: Settings | undefined
-  try {
-    former = readSettings(environment)
-  } catch {
-    // Replaces a damaged file.
-  }
-  const withToken = async ({ token: _token, ...choices }: Settings): Promise<Settings> => {
+  const former = intactSettings(environment)
+  const withToken = async ({ token: _token, ...given }: Settings): Promise<Settings> => {
+    const choices = { ...given, ...(former?.laptop && { laptop: former.laptop }) }
     if (!former?.token) return choices
     const known = await Promise.all(former.hosts.map(({ url }) => endpointOf(url)))
     return known.includes(await endpointOf(choices.entry)) ? { ...choices, token: former.token } : choices

@@ -1,36 +1,45 @@
-/** The token with which the plugin works in a secured cluster. */
-import { type Client, UnexpectedAnswer } from 'registry/client'
+/** The token with which the plugin works in a secured cluster. Each laptop has its own. */
+import { randomBytes } from 'node:crypto'
+import { hostname, userInfo } from 'node:os'
+import type { Client } from 'registry/client'
+import { type Person, type PersonGrant, personOf } from 'registry/people'
 
-/** `scripts/host/cluster.ts` creates the same policy. */
-const deployRules = `key_prefix "rollcall/deploy/" { policy = "write" }
-session_prefix "" { policy = "write" }
-node_prefix "" { policy = "read" }
-service_prefix "" { policy = "read" }
-`
-const policy = 'rollcall-deploy'
+export const tokenAdvice = 'To get a token for this machine, unset CONSUL_HTTP_TOKEN, and run "docker rollcall connect"'
 
-/** Where `scripts/join.sh` saves a token with this policy, in the agent's data directory on the host that had the management token. */
-export const deployTokenFile = 'deploy-token'
+/** The previous release left one token for all laptops in this file, in the data directory of one agent. */
+export const sharedTokenFile = 'deploy-token'
 
-export const tokenAdvice =
-  'Set CONSUL_HTTP_TOKEN to the management token and run "docker rollcall connect", which saves a token that may only deploy'
+/** Two laptops can have the same user and host name, so the name ends with random digits. */
+export function newLaptopName(): string {
+  const owner = `${userInfo().username}@${hostname().split('.')[0]}`
+  const plain = owner.replace(/[^\w.@-]/g, '-').replace(/^[_.@-]+/, '')
+  return `${plain.slice(0, 100) || 'laptop'}-${randomBytes(3).toString('hex')}`
+}
 
-/** Returns undefined if the client's token may not create tokens, or if the cluster is unsecured. */
-export async function createDeployToken({ acl }: Client, owner: string): Promise<string | undefined> {
-  try {
-    if (!(await acl.policy.list()).some(({ Name }) => Name === policy))
-      await acl.policy.create({ Name: policy, Description: 'Lets docker rollcall deploy projects', Rules: deployRules })
-    const Description = `docker rollcall for ${owner}`
-    const existing = (await acl.token.list()).find(
-      (token) =>
-        token.Description === Description && token.Policies?.length === 1 && token.Policies[0]?.Name === policy,
-    )
-    if (existing?.SecretID?.length === 36) return existing.SecretID
-    return (await acl.token.create({ Description, Policies: [{ Name: policy }] })).SecretID
-  } catch (error) {
-    if (error instanceof UnexpectedAnswer && (error.status === 401 || error.status === 403)) return undefined
-    throw error
-  }
+/**
+ * Returns the same token for the same name. A CI runner usually starts without settings, and so has a new name in each run. Its token
+ * therefore expires a day after the last `connect`.
+ * @param issuer has a management token, or the token of the server's own agent
+ */
+export function requestDeployToken(issuer: Client, name: string, { CI = '' }: NodeJS.ProcessEnv): Promise<PersonGrant> {
+  const isRunner = !['', '0', 'false'].includes(CI.toLowerCase())
+  return issuer.people.grant({ Name: name, Kind: 'laptop', ...(isRunner && { TTL: '24h' }) })
+}
+
+/**
+ * Deletes the tokens of all laptops, and the shared token. Keeps the tokens of read-only colleagues, and those that the user has made.
+ * @returns the names of the deleted tokens
+ */
+export async function revokeDeployTokens({ people }: Client): Promise<string[]> {
+  const names = new Set((await people.list()).flatMap(({ Name, Kind }) => (Kind === 'read-only' ? [] : Name)))
+  for (const name of names) await people.revoke(name)
+  return [...names]
+}
+
+/** Whose token the client has. Undefined for a token that the user has made. */
+export async function ownerOfToken({ acl }: Client): Promise<Person | undefined> {
+  const { Description, Policies } = await acl.token.self()
+  return personOf(Description, Policies?.map(({ Name }) => Name) ?? [])
 }
 
 /** False only if the agent refuses. The check-and-set index never matches, so nothing changes. */
@@ -38,4 +47,11 @@ export const mayDeploy = (registry: Client): Promise<boolean> =>
   registry.kv.delete('rollcall/deploy/', { cas: 1, signal: AbortSignal.timeout(3000) }).then(
     () => true,
     (error) => error.status !== 403,
+  )
+
+/** True only if the agent refuses to list the tokens. A management token is never saved. */
+export const isLimited = ({ acl }: Client): Promise<boolean> =>
+  acl.token.list().then(
+    () => false,
+    (error) => error.status === 403,
   )

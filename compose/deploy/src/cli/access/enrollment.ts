@@ -1,13 +1,13 @@
 /** Makes the settings for a cluster from one of its hosts: finds out which member that host is, and obtains a token. */
-import { hostname, userInfo } from 'node:os'
 import { readToken } from 'rollcall-core/engine/agent-container'
 import { PluginError } from 'rollcall-core/model/errors'
-import { createDeployToken, deployTokenFile, mayDeploy, tokenAdvice } from './deploy-token.ts'
+import { newLaptopName } from './deploy-token.ts'
 import { confirmedHost, guessUrl, identify, isMember, localUrl, publicAddressOf } from './discovery.ts'
 import type { Logins } from './logins.ts'
 import { readMembers } from './members.ts'
 import { registryThrough } from './registry-client.ts'
-import { type Settings, writeSettings } from './settings.ts'
+import { type KnownHost, type Settings, writeSettings } from './settings.ts'
+import { TokenSearch } from './token-search.ts'
 
 /** Saves the settings. @param given the user's choices, and the former token */
 export async function enroll(environment: NodeJS.ProcessEnv, logins: Logins, given: Settings): Promise<Settings> {
@@ -33,17 +33,15 @@ export async function enroll(environment: NodeJS.ProcessEnv, logins: Logins, giv
     throw new PluginError(404, `${(stranger ?? identity).name} is not among the cluster's members (${names})${advice}`)
   }
   const others = given.hosts.filter(({ name }) => name !== self.name)
-  const { token: formerToken, ...choices } = given
-  const settings: Settings = { ...choices, hosts: [{ name: self.name, url: entry }, ...others] }
+  const { token: formerToken, laptop = newLaptopName(), awaitsToken: _awaitsToken, ...choices } = given
+  const settings: Settings = { ...choices, laptop, hosts: [{ name: self.name, url: entry }, ...others] }
   for (const host of settings.hosts) {
     const publicAddress = await publicAddressOf(host.url)
     if (publicAddress) host.publicAddress = publicAddress
   }
 
-  /** The token that `scripts/join.sh` left on one of the hosts. */
-  async function* savedTokens(): AsyncIterable<string | undefined> {
-    yield formerToken
-    yield readToken(engine, deployTokenFile)
+  /** The other members, as far as they can be reached. */
+  async function* otherHosts(): AsyncIterable<KnownHost> {
     for (const member of members.filter((each) => each !== self)) {
       try {
         const chosen = others.find(({ name }) => name === member.name)?.url
@@ -52,30 +50,16 @@ export async function enroll(environment: NodeJS.ProcessEnv, logins: Logins, giv
         const other = logins.engine(member.name, url)
         await logins.prompt()
         if (!chosen) await confirmedHost(member, url, other)
-        yield readToken(other, deployTokenFile)
+        yield { name: member.name, url }
       } catch {
         // The check of all hosts reports this host.
       }
     }
   }
 
-  async function obtainToken(): Promise<string | undefined> {
-    if (hasOwnToken) {
-      const created = await createDeployToken(clientWith(environment), `${userInfo().username}@${hostname()}`)
-      if (created) return created
-      if (await mayDeploy(clientWith(environment))) return environment.CONSUL_HTTP_TOKEN
-    }
-    if (hostToken || formerToken)
-      for await (const token of savedTokens()) if (token && (await mayDeploy(clientOf(token)))) return token
-    if (await mayDeploy(clientOf(undefined))) return undefined
-    throw new PluginError(
-      403,
-      `the cluster is secured, and no reachable host has a token for deployments. ${tokenAdvice}`,
-    )
-  }
-
-  const token = await obtainToken()
-  if (token) settings.token = token
+  const search = new TokenSearch({ environment, logins, laptop, entry: { name: self.name, url: entry } })
+  const found = await search.find({ formerToken, isSecured: hostToken !== undefined, otherHosts: otherHosts() })
+  Object.assign(settings, found)
   await writeSettings(environment, settings)
   return settings
 }

@@ -7,6 +7,7 @@ import type { Host } from 'rollcall-core/engine/hosts'
 import { HostUnreachable, messageOf, PluginError } from 'rollcall-core/model/errors'
 import type { Cluster } from '../../engine/cluster.ts'
 import { systemNetwork } from '../sites/system-network.ts'
+import { newLaptopName, requestDeployToken } from './deploy-token.ts'
 import { confirmedHost, guessUrl, localUrl, tunnelUrl } from './discovery.ts'
 import { enroll } from './enrollment.ts'
 import { Logins } from './logins.ts'
@@ -20,6 +21,7 @@ import {
   sendTo,
 } from './registry-client.ts'
 import { type KnownHost, parseEngines, readSettings, type Settings, writeSettings } from './settings.ts'
+import { findIssuer } from './token-issuer.ts'
 
 export interface OpenedCluster extends Cluster {
   /** Whether hosts have joined, left or been abandoned since the cluster was opened. */
@@ -66,10 +68,18 @@ async function assemble(
   const agents: AgentHost[] = known.flatMap(({ name, url }) => (url === 'none' ? [] : { name, access: logins.to(url) }))
   await logins.prompt()
   const hasAddress = !settings && environment.CONSUL_HTTP_ADDR
-  const credentials = { ...environment, CONSUL_HTTP_TOKEN: environment.CONSUL_HTTP_TOKEN || settings?.token }
+  const savedToken = settings?.awaitsToken ? await awaitedToken(environment, logins, settings) : settings?.token
+  const credentials = { ...environment, CONSUL_HTTP_TOKEN: environment.CONSUL_HTTP_TOKEN || savedToken }
   const send = sendThrough(agents)
   const registry = hasAddress ? registryAt(environment) : registryThrough(agents, credentials, send)
-  const members = await currentMembers(registry, keepsAbandoned)
+  const members = await currentMembers(registry, keepsAbandoned).catch((error) => {
+    const usesSavedToken = savedToken && !environment.CONSUL_HTTP_TOKEN && !environment.CONSUL_HTTP_TOKEN_FILE
+    if (!usesSavedToken || error.status !== 403) throw error
+    throw new PluginError(
+      403,
+      'the cluster refuses the token of this machine, which was revoked, has expired, or has ended with a rotation. To get a new token, run "docker rollcall connect"',
+    )
+  })
 
   const entryOf = ({ name, address }: Member) =>
     known.find((host) => host.name === name && (host.memberAddress ?? address) === address)
@@ -140,6 +150,15 @@ async function assemble(
       logins.close()
     },
   }
+}
+
+/** Saves the token as soon as the cluster has a leader again. */
+async function awaitedToken(environment: NodeJS.ProcessEnv, logins: Logins, settings: Settings): Promise<string> {
+  const { awaitsToken: _awaitsToken, laptop = newLaptopName(), ...rest } = settings
+  const { registry } = await findIssuer(environment, logins, settings.hosts)
+  const { SecretID: token, IsBorrowed } = await requestDeployToken(registry, laptop, environment)
+  if (!IsBorrowed) await writeSettings(environment, { ...rest, laptop, token })
+  return token
 }
 
 const shownAddress = ({ address, tunnel }: Member): string => tunnel?.publicAddress ?? address

@@ -24,6 +24,10 @@ export interface Settings {
   /** The first host is the one that the user connected to. */
   hosts: KnownHost[]
   token?: string
+  /** The name of this machine's token. Stays the same for all clusters, so that a cluster never has two tokens for one machine. */
+  laptop?: string
+  /** The cluster had no leader during `connect`, so each command asks for the token until one can be saved. */
+  awaitsToken?: true
   /** The absolute paths of `--identity`, newest first. */
   keyFiles?: string[]
 }
@@ -48,6 +52,8 @@ const settingsSchema = z.looseObject({
     z.looseObject({ name: z.string(), url: urlSchema, memberAddress: optionalText, publicAddress: optionalText }),
   ),
   token: optionalText,
+  laptop: optionalText,
+  awaitsToken: z.exactOptional(z.literal(true)),
   keyFiles: z.exactOptional(z.array(z.string())),
 })
 

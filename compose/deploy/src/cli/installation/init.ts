@@ -80,7 +80,6 @@ export async function init(laptop: Laptop, options: HostOptions): Promise<number
     phase(
       `Connect this machine to the cluster${isOtherCluster ? `, in place of the connection to ${former.entry}` : ''}`,
       async () => {
-        if (showsSecrets) await seed.machine.ask('save-deploy-token', { host: seed.name }, setup.token)
         const kept = former && !isOtherCluster && isPartial ? unlistedLogins(hosts, former.hosts) : []
         await laptop.connect([...hosts, ...kept], setup.token)
         if (showsSecrets) password = await laptop.withCluster(backupPassword)
