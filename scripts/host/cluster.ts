@@ -3,7 +3,7 @@
  * container may be of any release, so this file must not need the features of Node 26.
  * Node reads this file from standard input, so the file can import only Node's modules and types. The installer's programs.ts lists the exit statuses.
  */
-import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { type IncomingMessage, request } from 'node:http'
 import { text } from 'node:stream/consumers'
 import { setTimeout } from 'node:timers/promises'
@@ -39,13 +39,6 @@ const noAnswerStatus = 21
 const alive = 1
 const memberStatuses: MemberStatus[] = ['none', 'alive', 'leaving', 'left', 'failed']
 const tokenFile = '/data/security/tokens/agent'
-/** `docker rollcall connect` reads this file, and creates the same policy (compose/deploy/src/cli/access/deploy-token.ts). */
-const deployTokenFile = '/data/deploy-token'
-export const deployRules = `key_prefix "rollcall/deploy/" { policy = "write" }
-session_prefix "" { policy = "write" }
-node_prefix "" { policy = "read" }
-service_prefix "" { policy = "read" }
-`
 /** A session holds this key while a host is upgraded or rebooted. The session expires if the script is killed. */
 const lockPath = '/v1/kv/rollcall/upgrade'
 /** The key's value is the host's name alone. The key's flags tell the purpose. */
@@ -415,24 +408,6 @@ async function haveNoVotes(hosts: string[]): Promise<boolean> {
   return !Servers.some((each) => each.Voter && hosts.includes(each.Node))
 }
 
-async function saveDeployToken(host: string): Promise<boolean> {
-  const { status, body: tokens } = await send<AclTokenShape[]>('GET', '/v1/acl/tokens')
-  if (status === 403) return true
-  const Description = `docker rollcall, saved on ${host}`
-  let token = tokens?.find((each) => each.Description === Description)
-  if (tokens && !token) {
-    const policy = { Name: 'rollcall-deploy', Description: 'Lets docker rollcall deploy projects', Rules: deployRules }
-    // Fails if the policy exists.
-    await send('PUT', '/v1/acl/policy', JSON.stringify(policy))
-    const request = JSON.stringify({ Description, Policies: [{ Name: policy.Name }] })
-    token = (await send<AclTokenShape>('PUT', '/v1/acl/token', request)).body
-  }
-  if (token?.SecretID?.length !== 36) return false
-  writeFileSync(`${deployTokenFile}.new`, `${token.SecretID}\n`, { mode: 0o600, flush: true })
-  renameSync(`${deployTokenFile}.new`, deployTokenFile)
-  return true
-}
-
 /** registry/src/api/backup-reports.ts defines the service and its Meta. */
 async function giveUpBackupSettings(host: string): Promise<SettingsVersion[]> {
   await send('PUT', '/v1/agent/service/deregister/rollcall-recovery')
@@ -475,7 +450,6 @@ const answers: { [Q in Question]: (args: ArgumentsOf<Q>) => Promise<AnswerTo<Q>>
   'await-votes': ({ hosts, seconds }) => poll(seconds, () => checkVotes(hosts), isOk),
   'await-healthy': ({ host, goal, seconds }) => poll(seconds, () => checkHealth(host, goal), isOk),
   'await-confirmed': () => poll(10, async () => !(await readSelf()).Member.Tags.unconfirmed, Boolean),
-  'save-deploy-token': ({ host }) => poll(10, () => saveDeployToken(host), Boolean),
 
   async 'await-turn'({ host, purpose }) {
     const peers = await readPeers()

@@ -24,8 +24,6 @@ export interface Questions {
   'await-healthy'(args: { host: string; goal: HealthGoal; seconds: number }): Verdict
   /** Waits up to 10 seconds until the registrator has confirmed the containers of the agent's host. */
   'await-confirmed'(args: NoArguments): boolean
-  /** Saves a token for `docker rollcall connect`. Also true if the token of the question may not create tokens. */
-  'save-deploy-token'(args: { host: string }): boolean
 
   /**
    * Waits up to 3 seconds until the cluster can spare the host, and the lock is free. Releases a lock that the same host holds for the
