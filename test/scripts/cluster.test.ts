@@ -4,6 +4,7 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:f
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { backupMeta, recoveryService } from '../../registry/src/api/backup-reports.ts'
+import { newestFormat } from '../../registry/src/format-versions.ts'
 import { Cluster, type Host, run, until } from '../../registry/test/processes/cluster.ts'
 import {
   allMembers,
@@ -286,7 +287,7 @@ for (const build of byEffort(['these sources'], ['these sources', 'the previous 
 
     it('read the releases of the members, also from another host', async () => {
       const releases = await at('releases', {})
-      assert.equal(releases?.level, 9)
+      assert.equal(releases?.level, build === 'these sources' ? newestFormat : 9)
       assert.deepEqual(releases.agents.map(({ name }) => name).sort(), [first.name, second.name, third.name])
       assert.equal(upgradeObstacle(releases, 'new-host'), undefined)
       assert.deepEqual(await at('releases', { address: second.address }), await ask(second.address, 'releases', {}))

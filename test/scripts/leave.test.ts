@@ -228,6 +228,12 @@ describe('scripts/leave.sh', () => {
         assert.deepEqual(disk.filesWith('SECRET'), [])
       })
 
+    it('says beforehand how to read a management token that nobody may have saved', async () => {
+      const { output } = await leave('--dry-run', `exec*/data/management-token) echo SECRET ;;`)
+      assertMentions(output, 'docker exec -u 10001 c1 cat /data/management-token')
+      assert.doesNotMatch(output, /SECRET/)
+    })
+
     it('deletes nothing in a dry run', async () => {
       const secrets = disk.filesWith('SECRET')
       const { output } = await leave('--dry-run', disk.dockerCases('confirmed'), held)

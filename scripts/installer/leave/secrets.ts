@@ -9,11 +9,21 @@ import { say } from '../host/terminal.ts'
 import { command, docker } from '../lib/command.ts'
 import { copyMark, copyMarkPath, secretFiles } from '../lib/entry-secrets.ts'
 import { entryFiles } from '../lib/entry-settings.ts'
+import { savedTokenFile } from '../lib/programs.ts'
 import { shellQuoted } from '../lib/text.ts'
 import { deleteBackupSettings, deleteClusterSecrets, departureOf, settingsFilesOf } from '../remote/cluster-secrets.ts'
 import { Machine } from '../remote/machine.ts'
 
 const here = new Machine('')
+
+/** An unattended run of join.sh leaves that copy, because nobody may have seen the token. */
+export function saySavedToken(agent: string): void {
+  const read = docker`exec -u 10001 ${agent.slice(0, 12)} cat ${savedTokenFile}`
+  if (read.text())
+    say(
+      `warning: this host's copy of the management token will be deleted. If you have not saved the token, cancel and run "${read}", or replace the token later (docs/guides/security.md)`,
+    )
+}
 
 /** Call while the agent is still a member. */
 export async function forgetBackupSettings(host: Installation, agent: string, token: string): Promise<void> {

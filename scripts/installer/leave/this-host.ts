@@ -28,7 +28,7 @@ import {
 } from './inventory.ts'
 import type { LeaveOptions } from './options.ts'
 import { confirmRemoval, sayJoinAddresses, weighRemoval } from './risks.ts'
-import { forgetBackupSettings, forgetSecrets } from './secrets.ts'
+import { forgetBackupSettings, forgetSecrets, saySavedToken } from './secrets.ts'
 
 interface Membership {
   /** The token with which the agent can leave; empty for its own token. Undefined if the agent has left or does not respond. */
@@ -132,6 +132,7 @@ function planDeparture(
   { token, otherMember, risk }: Membership,
 ): Phase[] {
   sayWhatGoes(host, options.purges, Boolean(otherMember))
+  if (otherMember) saySavedToken(agent)
   sayNetworkGuests(host)
   announceDockerDns(host, options)
   confirmRemoval(options, 'Continue?', risk)

@@ -104,12 +104,13 @@ export function leavingTests(): void {
     assert.ok(count > 0)
     assert.notDeepEqual(linesMentioning(output, 2, 3), [], `expected the numbers of servers in:\n${output}`)
     assert.deepEqual(containers(), theirs)
+    assert.equal(hosts.type('host2', 'docker volume ls -q --filter name=^rollcall_'), '', output)
     assert.equal(networkTraces('host2') + projectTraces('host2'), '')
     assert.equal(hosts.type('host2', 'find /usr/local/bin -name registry -o -name registrator'), '')
   })
 
-  fullEffort.it('the host joins again with the data that it had, and its programs have tokens that count', async () => {
-    runScript('host2', 'join.sh 10.0.77.22')
+  fullEffort.it('the host joins again with a join token, and its programs have tokens that count', async () => {
+    runScript('host2', await network.joinWords('host1', '10.0.77.22'))
     assert.deepEqual(traces('host2'), everything)
     await appRunsOn('host2')
   })

@@ -252,9 +252,10 @@ ${setupOptionsHelp}`,
   remove: [
     '[--yes] [--dry-run] [--purge] [--recover] [--token-file FILE] HOST',
     'Move the services, data and backups off a host, and uninstall Rollcall',
-    'If the host is lost, restores its backups on other hosts instead, which needs the management token.',
+    `Deletes the cluster's secrets from the host, and keeps your data there.
+If the host is lost, restores its backups on other hosts instead, which needs the management token.`,
     `Options:
-  --purge              Also delete the agent's data and images
+  --purge              Also delete Rollcall's images and settings
   --recover            Continue after the loss of one of two hosts
   --token-file FILE    Read the management token from this file, or from standard input with "-"
   --dry-run            Only show the plan
@@ -266,7 +267,7 @@ ${setupOptionsHelp}`,
     `Combines "host add" and "host remove", and needs the management token.
 Exits with status 3 if the services would not survive the loss of any host afterwards.`,
     `Options:
-  --purge                   Also delete the old agent's data and images
+  --purge                   Also delete Rollcall's images and settings on the old host
   --recover                 Continue after the loss of one of two hosts
 ${setupOptionsHelp}`,
   ],
