@@ -12,7 +12,7 @@ import { type DataSet, dataSetNamed, repositoryNameOf } from 'rollcall-core/mode
 import { messageOf } from 'rollcall-core/model/errors'
 import { union } from 'rollcall-core/model/lists'
 import type { RecoveryContext } from '../host/context.ts'
-import { localRepository, requireSettings } from '../host/repositories.ts'
+import { localRepository } from '../host/repositories.ts'
 import { flushPaths } from '../moves/renames.ts'
 import type { Repository } from '../restic/restic.ts'
 import { flushFileSystem, removePaths } from '../system/programs.ts'
@@ -60,7 +60,7 @@ const withoutPrefix = (name: string): string =>
 
 /** A host may get the password, or receive such a repository again, long after the replacement. @throws Error after trying all repositories */
 export async function reencryptAll(context: RecoveryContext, sets: readonly DataSet[]): Promise<void> {
-  if (sets.length === 0 || !requireSettings(context).earlierPasswords) return
+  if (sets.length === 0 || !context.files.settings()?.earlierPasswords) return
   const failures: string[] = []
   for (const set of sets)
     await reencrypt(context, set).catch((error) => failures.push(`${repositoryNameOf(set)}: ${messageOf(error)}`))

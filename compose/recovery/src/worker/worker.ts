@@ -17,6 +17,7 @@ import { retireContainers } from '../data/old-data.ts'
 import { HeldHistories } from '../histories/held-histories.ts'
 import { removePassedRepositories } from '../histories/history-pass.ts'
 import { IncomingHistories } from '../histories/incoming-histories.ts'
+import { reencryptAll } from '../histories/reencryption.ts'
 import type { RecoveryContext } from '../host/context.ts'
 import type { BackupOutcome, PassOutcome } from '../host/control.ts'
 import { type HostSurvey, type SurveyRequest, surveyHost, unmountedShares } from '../host/host-survey.ts'
@@ -98,6 +99,7 @@ export class RecoveryWorker {
       repeat(context, 'remove unneeded copies', 3000, () => this.#stagings.trim(this.#scheduler.projects)),
       repeat(context, 'remove unneeded hard links', 3000, () => this.trimLinks()),
       repeat(context, 'remove unneeded lists of edited files', 30_000, () => this.trimEditedFiles()),
+      repeat(context, 'give the repositories the new password', 3_600_000, () => this.reencrypt()),
       repeat(context, 'report to the agent', 2000, () => this.report()),
       repeat(context, 'look for replaced containers', 500, async () => {
         index = await this.followCluster(index)
@@ -115,6 +117,10 @@ export class RecoveryWorker {
   async receive(): Promise<void> {
     await this.#scheduler.upkeep.serve()
     await this.#followHistories()
+  }
+
+  reencrypt(): Promise<void> {
+    return reencryptAll(this.#context, this.#scheduler.upkeep.received)
   }
 
   passHistories(project: string): Promise<PassOutcome[]> {
