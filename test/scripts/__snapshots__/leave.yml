@@ -89,6 +89,7 @@ scripts/leave.sh with the cluster's secrets keeps them all on the last host, and
     - "leave: kept the agent's data and the cluster's secrets, because no remaining member has confirmed that it has them. If the cluster works without this host, or you no longer need it, run scripts/leave.sh --purge to delete the volumes rollcall_client-credentials rollcall_registrator-credentials rollcall_registry-data rollcall_traefik-acme"
 scripts/leave.sh with the secrets of an entry host deletes the copies that join.sh has made, and the settings that need the copies:
   - - "leave:   volumes, with the agent's data and the cluster's secrets: rollcall_registry-data"
+    - "leave:   copies of secrets: compose/entry-hook.env compose/dns-challenge.env"
     - "leave: deleted compose/entry-hook.env, the copy of a secret. If this host becomes an entry host again, pass --entry-hook and --hook-settings to scripts/join.sh"
     - "leave: deleted compose/dns-challenge.env, the copy of a secret. If this host becomes an entry host again, pass --dns-challenge and --dns-credentials to scripts/join.sh"
     - "leave: kept the unused entry hook, which may contain a secret. To delete it: rm /rollcall/compose/entry-hook"
