@@ -1,6 +1,6 @@
 import { HostBench } from './hosts/host-bench.ts'
 import { machineContract } from './hosts/machine-contract.ts'
-import { managementToken } from './hosts/membership-double.ts'
+import { managementToken } from './hosts/secrets-double.ts'
 
 describe('the double of a host', () => {
   let bench: HostBench

@@ -18,8 +18,9 @@ import type { HostName } from '../backup-bench.ts'
 import { diskInProcess } from '../helper-in-process.ts'
 import { ProjectBench } from '../project-bench.ts'
 import { LaptopDouble } from './laptop-double.ts'
-import { MembershipDouble, managementToken } from './membership-double.ts'
+import { MembershipDouble } from './membership-double.ts'
 import { type Provider, providers } from './providers.ts'
+import { managementToken } from './secrets-double.ts'
 import { ServerDouble } from './server-double.ts'
 
 const tick = 1000
@@ -143,7 +144,7 @@ export class HostBench extends ProjectBench {
     return new LaptopDouble(this, closedNetwork)
   }
 
-  /** Types `init …` or `host …`, while the time passes for the hosts. */
+  /** Types `init …`, `host …` or `access rotate`, while the time passes for the hosts. */
   async operate(line: string, laptop = this.newLaptop()): Promise<Outcome> {
     const [command, ...args] = line.split(' ')
     const lines: string[] = []
@@ -158,7 +159,7 @@ export class HostBench extends ProjectBench {
       this.onLine(text)
     }
     try {
-      const status = await this.during(runHostCommand(command as 'init' | 'host', args, laptop))
+      const status = await this.during(runHostCommand(command as 'init' | 'host' | 'access', args, laptop))
       return { status, output: lines.join('\n') }
     } catch (failure) {
       if (!(failure instanceof PluginError))
@@ -214,6 +215,7 @@ export class HostBench extends ProjectBench {
   override async pass(seconds: number): Promise<void> {
     for (let elapsed = 0; elapsed < seconds * 1000; elapsed += tick) {
       this.time += tick
+      this.membership.secrets.tick()
       const due = this.#timers.filter(({ at }) => at <= this.time)
       for (const timer of due) await this.#timers.splice(this.#timers.indexOf(timer), 1)[0]!.fire()
       for (const { process } of [...this.processes.values()]) {
@@ -293,6 +295,7 @@ export class HostBench extends ProjectBench {
       version: () => server.agent,
       isAlive: () => server.isUp && server.isAgentRunning,
     })
+    this.membership.secrets.giveTokens(name)
     // The leader's duty.
     const { kv } = this.agent.client
     if (isWitness) await kv.put(witnessKey(name), witnessMark)

@@ -1,6 +1,6 @@
 /** The user's machine during one command. Every request passes `transmit`, where a test can cut the connection or let something else happen. */
 import assert from 'node:assert/strict'
-import type { Client } from 'registry/client'
+import { type Client, UnexpectedAnswer, Unreachable } from 'registry/client'
 import { rollcallVersion } from 'registry/versions'
 import type { Host } from 'rollcall-core/engine/hosts'
 import { HostUnreachable, PluginError } from 'rollcall-core/model/errors'
@@ -85,7 +85,7 @@ export class LaptopDouble implements Laptop {
     const discovered = members
       .filter(({ name, isAlive }) => isAlive() && !hosts.some((host) => host.name === name))
       .map(({ name, address }) => ({ name, url: `ssh://root@${name}`, memberAddress: address }))
-    const saved = token ? 'deploy token' : readSettings(process.env)?.token
+    const saved = token ? this.#bench.membership.secrets.laptopToken('laptop') : readSettings(process.env)?.token
     await writeSettings(process.env, {
       entry: hosts[0]!.url,
       hosts: [...hosts.map(({ name, url }) => ({ name, url })), ...discovered],
@@ -96,12 +96,12 @@ export class LaptopDouble implements Laptop {
 
   async withCluster<T>(
     work: (cluster: Resources) => Promise<T>,
-    { lostHost = '', keepsAbandoned = false }: ClusterOptions = {},
+    { lostHost = '', keepsAbandoned = false, token = '' }: ClusterOptions = {},
   ): Promise<T> {
     const bench = this.#bench
     const settings = readSettings(process.env)
     if (settings === undefined) throw new PluginError(400, 'not connected to a cluster')
-    const registry = this.#registry(settings.hosts)
+    const registry = this.#registry(settings.hosts, token || (settings.token ?? ''))
     // The catalog also has the node of the agent double.
     const members = (await currentMembers(registry, keepsAbandoned)).filter(({ name }) => bench.servers.has(name))
     const unknown = members.filter(
@@ -181,10 +181,14 @@ export class LaptopDouble implements Laptop {
     return { name, address: this.#bench.servers.get(name)!.provided.login, engine }
   }
 
-  #registry(known: readonly KnownHost[]): Client {
+  #registry(known: readonly KnownHost[], token: string): Client {
     const bench = this.#bench
     const isReachable = (): boolean => this.transmit() && known.some(({ name }) => bench.isAlive(name))
     const registry = bench.agent.clientWith(() => (isReachable() ? undefined : 'unreachable'))
+    bench.membership.secrets.serve(registry, token, async () => {
+      if (!isReachable()) throw new Unreachable('connection refused')
+      if (!bench.membership.hasQuorum) throw new UnexpectedAnswer(500, 'No cluster leader')
+    })
     const { status } = registry.operator
     registry.operator.status = async () => {
       if (!bench.isDeployed) return status()

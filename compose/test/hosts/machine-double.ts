@@ -11,7 +11,7 @@ import type { FirewallChange, HostMachine, JoinRequest, Site } from '../../deplo
 import { backupDiskAt } from './backup-disk.ts'
 import type { HostBench } from './host-bench.ts'
 import type { LaptopDouble } from './laptop-double.ts'
-import { managementToken } from './membership-double.ts'
+import { managementToken } from './secrets-double.ts'
 import type { ServerDouble } from './server-double.ts'
 
 export class MachineDouble implements HostMachine {
@@ -170,6 +170,7 @@ export class MachineDouble implements HostMachine {
       const member = this.#requireLeader(`remove ${name}`, token).members.get(name)
       if (member?.isAlive() !== false) fail(`could not remove ${name} on ${this.label}: the host runs, or is unknown`)
       await this.#bench.removeMember(name)
+      this.#bench.membership.secrets.lostHosts.add(name)
     })
   }
 
@@ -227,7 +228,8 @@ export class MachineDouble implements HostMachine {
   #requireLeader(task: string, token: string): HostBench['membership'] {
     const { membership } = this.#bench
     if (!this.server.isAgentRunning || !membership.hasQuorum) fail(`could not ${task} on ${this.label}: no leader`)
-    if (token !== managementToken) fail(`could not ${task} on ${this.label}: Permission denied`)
+    if (!membership.secrets.managementTokens.includes(token))
+      fail(`could not ${task} on ${this.label}: Permission denied`)
     return membership
   }
 
@@ -294,5 +296,6 @@ export class MachineDouble implements HostMachine {
       await this.#bench.upgrade(server, { transmit: () => this.#transmit() })
     if (address) this.#bench.membership.members.get(server.name)!.address = address
     if (!this.#bench.membership.hasQuorum) fail(`scripts/join.sh failed on ${server.name}: no leader`)
+    this.#bench.membership.secrets.giveTokens(server.name)
   }
 }

@@ -4,6 +4,7 @@
  */
 import type { AnswerTo, ArgumentsOf, LockPurpose, Question, Questions } from 'rollcall-installer/lib/questions'
 import { canSpare, quorumAfterRemoval, turnWithoutLock } from '../../../scripts/host/cluster.ts'
+import { SecretsDouble } from './secrets-double.ts'
 
 export interface Member {
   name: string
@@ -19,12 +20,11 @@ interface Session {
   expiresAt: number
 }
 
-export const managementToken = '00000000-0000-0000-0000-00000000000a'
-
 export class MembershipDouble {
   readonly members = new Map<string, Member>()
   /** The remaining uses of each token. */
   readonly joinTokens = new Map<string, number>()
+  readonly secrets: SecretsDouble = new SecretsDouble(this)
   readonly #now: () => number
   readonly #sessions = new Map<string, Session>()
   #lock: { session: string; host: string; purpose: LockPurpose } | undefined
@@ -72,7 +72,7 @@ export class MembershipDouble {
           })),
         }
       },
-      may: () => token === managementToken,
+      may: () => this.secrets.managementTokens.includes(token),
       'await-member': ({ expectedServers }) => ({
         state: this.hasQuorum ? 'member' : 'connected',
         servers: this.voters.filter(({ isAlive }) => isAlive()).length,

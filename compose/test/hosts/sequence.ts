@@ -26,6 +26,9 @@ interface Intent {
 /** The sequences from this seed on have witnesses. */
 export const firstWitnessSeed = 1001
 
+/** The sequences from this seed on also replace the secrets. */
+export const firstRotationSeed = 2001
+
 const attemptsMax = 6
 const formerRelease = '0.9.0'
 const someProviders: Provider[] = ['a public /32', "a private network behind the provider's firewall", "Oracle's rules"]
@@ -52,6 +55,7 @@ class Sequence {
   /** The hosts that the user takes for the members. */
   #members: string[] = []
   readonly #usesWitnesses: boolean
+  readonly #rotates: boolean
   #witness: string | undefined
   /** The hosts that have failed during the present command, and will return. */
   readonly #failed = new Set<string>()
@@ -62,7 +66,8 @@ class Sequence {
 
   constructor(seed: number) {
     this.#random = new Random(seed)
-    this.#usesWitnesses = seed >= firstWitnessSeed
+    this.#rotates = seed >= firstRotationSeed
+    this.#usesWitnesses = this.#rotates ? seed % 3 === 0 : seed >= firstWitnessSeed
     this.#bench = new HostBench(this.#pick(someProviders))
     this.#data = new DataModel(this.#bench, this.#pick<Protection>(['none', 'backups', 'failover', 'failover']))
   }
@@ -77,7 +82,7 @@ class Sequence {
     await this.#data.deploy()
     for (let step = 0; step < length; step++) {
       await this.#data.write()
-      await this.#achieve(this.#nextIntent())
+      await this.#achieve(this.#rotates && step % 2 === 1 ? this.#rotation() : this.#nextIntent())
       await this.#data.check()
       this.#checkWitness()
     }
@@ -178,6 +183,34 @@ class Sequence {
     return (create as () => Intent)()
   }
 
+  /** A host may be down when the rotation begins, and then returns after the first attempt. */
+  #rotation(): Intent {
+    const bench = this.#bench
+    const { secrets } = bench.membership
+    secrets.laptopToken('teammate')
+    const former = { number: secrets.number, secrets: secrets.tokens.map(({ SecretID }) => SecretID) }
+    const host = this.#pick(this.#members)
+    this.#note('rotate')
+    if (this.#members.length >= 3 && this.#random.chance(0.3)) {
+      this.#note('a host is down during a rotation', host)
+      this.#failed.add(host)
+      bench.cutPower(host)
+    }
+    const check = () => {
+      assert.equal(secrets.phase, 'idle')
+      assert.ok(secrets.number > former.number)
+      assert.deepEqual(
+        former.secrets.filter((each) => secrets.isValid(each)),
+        [],
+        'former tokens',
+      )
+      assert.deepEqual(secrets.managementTokens, [process.env.CONSUL_HTTP_TOKEN], "the user's management token")
+      assert.ok(secrets.isValid(readSettings(process.env)?.token ?? ''), "the laptop's token")
+      assert.deepEqual(secrets.lockedOut, [], 'programs with retired tokens')
+    }
+    return { line: 'access rotate --yes', joining: [], check }
+  }
+
   /** The host never returns with its data. */
   #lose(name: string): void {
     this.#lostNames.add(name)
@@ -259,6 +292,7 @@ class Sequence {
     const disturbance = isDisturbed && this.#random.chance(0.75) ? this.#disturbance(laptop, intent) : undefined
     const moment = { phase: this.#random.fraction(), request: Math.floor(2 ** this.#random.between(0, 7)) }
     let requestsLeft = Infinity
+    let shownToken: string | undefined
     const strike = () => {
       requestsLeft = Infinity
       disturbance?.()
@@ -267,6 +301,7 @@ class Sequence {
     bench.onLine = (text) => {
       this.transcript.push(text)
       if (text.startsWith('Plan:')) warnings.push(text)
+      shownToken = /^ {2}Management token: (\S+)$/m.exec(text)?.[1] ?? shownToken
       const [, number, count] = /^\[(\d+)\/(\d+)\]/.exec(text) ?? []
       // The phase had fewer requests.
       if (number && requestsLeft !== Infinity) requestsLeft = 1
@@ -276,6 +311,9 @@ class Sequence {
       if (--requestsLeft === 0) strike()
     }
     const outcome = await bench.operate(line, laptop)
+    if (shownToken) process.env.CONSUL_HTTP_TOKEN = shownToken
+    const [, failedStep] = /Step (\d+) of 5 did not finish/.exec(outcome.output) ?? []
+    if (failedStep && line.startsWith('access')) this.#note(`a rotation stops in step ${failedStep}`)
     if (outcome.status === 1) this.transcript.push(outcome.output.slice(outcome.output.lastIndexOf('\nError: ') + 1))
     this.#data.notePlan(warnings.join())
     const losses = bench.quorumLosses.splice(0)

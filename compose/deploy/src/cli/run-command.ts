@@ -73,7 +73,7 @@ async function dispatch(command: Exclude<Command, 'version'>, args: string[]): P
   const { env } = process
   // Reports an invalid value once, instead of as a failure of each host.
   hostTimeout()
-  if (command === 'init' || command === 'host')
+  if (command === 'init' || command === 'host' || (command === 'access' && args[0] === 'rotate'))
     return (await import('./installation/host-command.ts')).runHostCommand(command, args)
   // ssh prompts on the terminal, whatever standard input is.
   const keptIn = command === 'connect' || command === 'disconnect' ? undefined : pluginDirectory(env)

@@ -19,6 +19,7 @@ import { managementToken } from './operator-token.ts'
 import { reviewAndApply } from './plan-review.ts'
 import { checkReleases } from './release-check.ts'
 import { disconnectionPhase, leavingPhases } from './removal.ts'
+import { offerRotation } from './rotation/rotation-offer.ts'
 import { examineListedHosts, examineNewHosts } from './servers.ts'
 import { Setup } from './setup-phases.ts'
 import { planSetup, runsTraefik } from './setup-plan.ts'
@@ -144,6 +145,7 @@ export async function removeHost(laptop: Laptop, options: HostOptions): Promise<
   if (!(await reviewAndApply(options, phases.flat(), notes))) return 0
   requireRestored(departure)
   print(`Removed ${name}.${departure.isWitness ? '' : labelAdvice(name)}`)
+  if (departure.isLost) await offerRotation(laptop, options, name, token)
   return 0
 }
 
@@ -232,5 +234,6 @@ export async function replaceHost(laptop: Laptop, options: HostOptions): Promise
       ? `${name} is not a member, so this run has removed no host. The cluster has ${namesOf(staying)}.`
       : `Replaced ${name}.${isSameMachine || departure.isWitness ? '' : labelAdvice(name)}`,
   )
+  if (isLost) await offerRotation(laptop, options, name, setup.token)
   return survives ? 0 : 3
 }

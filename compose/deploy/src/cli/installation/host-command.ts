@@ -1,4 +1,4 @@
-/** `docker rollcall init` and `docker rollcall host`: the commands that log in to hosts, and run the installer there (decision 44). */
+/** `docker rollcall init`, `host` and `access rotate`: the commands that log in to hosts, and run the installer there (decision 44). */
 
 import { Refusal } from 'rollcall-core/model/errors'
 import { Failure } from 'rollcall-installer/lib/errors'
@@ -11,6 +11,7 @@ import { rebootHosts } from './host-reboot.ts'
 import { upgradeHosts } from './host-upgrade.ts'
 import { init } from './init.ts'
 import type { Laptop } from './laptop.ts'
+import { accessRotate } from './rotation/access-rotate.ts'
 import { SystemLaptop } from './ssh/system-laptop.ts'
 
 const actions = {
@@ -21,21 +22,22 @@ const actions = {
   reboot: rebootHosts,
   upgrade: upgradeHosts,
   'set-address': setHostAddress,
+  rotate: accessRotate,
 }
 
 export async function runHostCommand(
-  command: 'init' | 'host',
+  command: 'init' | 'host' | 'access',
   args: string[],
   laptop: Laptop = new SystemLaptop(),
 ): Promise<number> {
   const [action = '', ...rest] = command === 'init' ? [command, ...args] : args
-  if (command === 'host' && (action === 'init' || !Object.hasOwn(actions, action)))
+  if (command === 'host' && (['init', 'rotate'].includes(action) || !Object.hasOwn(actions, action)))
     throw new UsageError(
       `host requires ls, add, remove, replace, reboot, set-address or upgrade${action && `, and received "${action}"`}`,
     )
   if (process.env.ROLLCALL_ENGINES)
     throw new Refusal(`${command} uses the settings of "docker rollcall connect"; unset ROLLCALL_ENGINES`)
-  const keyFiles = ['remove', 'reboot'].includes(action) ? undefined : takeKeyFiles(rest, process.env)
+  const keyFiles = ['remove', 'reboot', 'rotate'].includes(action) ? undefined : takeKeyFiles(rest, process.env)
   if (keyFiles) useKeyFiles(keyFiles.choice)
   try {
     return await actions[action as keyof typeof actions](laptop, parseHostOptions(action, keyFiles?.rest ?? rest))

@@ -1,6 +1,6 @@
 /** The options of `init` and `host`. The usage lines define the options of each command. */
 import { UsageError } from '../command-line.ts'
-import { commands, hostCommands, setupOptions } from '../command-table.ts'
+import { accessCommands, commands, hostCommands, setupOptions } from '../command-table.ts'
 
 export interface HostOptions {
   operands: string[]
@@ -10,7 +10,8 @@ export interface HostOptions {
 }
 
 export function parseHostOptions(action: string, args: readonly string[]): HostOptions {
-  const usage = (hostCommands.get(action) ?? commands.init)[0].replace('[OPTIONS]', setupOptions)
+  const [line] = hostCommands.get(action) ?? accessCommands.get(action) ?? commands.init
+  const usage = line.replace('[OPTIONS]', setupOptions)
   const placeholders = new Map(
     [...usage.matchAll(/\[--([\w-]+) ?(\w*)\]/g)].map(([, name, placeholder]) => [name, placeholder]),
   )

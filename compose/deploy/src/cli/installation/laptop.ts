@@ -55,6 +55,8 @@ export interface ClusterOptions {
   /** Counts as unreachable, because a wiped machine may respond at its address. */
   lostHost?: string
   keepsAbandoned?: boolean
+  /** Replaces the saved token and the token of the environment, unless empty. */
+  token?: string
 }
 
 export interface Release {

@@ -79,9 +79,10 @@ export class SystemLaptop implements Laptop {
 
   async withCluster<T>(
     work: (cluster: Resources) => Promise<T>,
-    { lostHost = '', keepsAbandoned = false }: ClusterOptions = {},
+    { lostHost = '', keepsAbandoned = false, token = '' }: ClusterOptions = {},
   ): Promise<T> {
-    const cluster = await openCluster(process.env, new Logins(process.stderr.isTTY), keepsAbandoned)
+    const environment = token ? { ...process.env, CONSUL_HTTP_TOKEN: token, CONSUL_HTTP_TOKEN_FILE: '' } : process.env
+    const cluster = await openCluster(environment, new Logins(process.stderr.isTTY), keepsAbandoned)
     const engine = new Engine(lostHost, () => Promise.reject(new Error('the host is lost')))
     const hosts = new Hosts(cluster.hosts.all.map((host) => (host.name === lostHost ? { ...host, engine } : host)))
     try {
