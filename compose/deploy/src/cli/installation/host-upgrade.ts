@@ -1,4 +1,4 @@
-/** `docker rollcall host upgrade`: gives the hosts the release of this plugin or of an archive, one host at a time. */
+/** `docker rollcall host upgrade`: gives the hosts the release of this plugin or of an archive, and security updates, one host at a time. */
 import { print } from 'registrator/print'
 import { rollcallVersion } from 'registry/versions'
 import { fail } from 'rollcall-installer/lib/errors'
@@ -53,8 +53,8 @@ export async function upgradeHosts(laptop: Laptop, options: HostOptions): Promis
   const images = allImages.filter((name) => present.some((names) => names.includes(name)))
   const phases = [
     phase(
-      `${archive ? `Load the images of ${archive}` : `Build the images of release ${rollcallVersion}`}, and copy them to ${namesOf(hosts)}`,
-      () => release.installImages(hosts, images),
+      `${archive ? `Load the images of ${archive}` : `Build the images of release ${rollcallVersion} with security updates`}, and copy them to ${namesOf(hosts)}`,
+      () => release.installImages(hosts, images, { fetchesUpdates: true }),
     ),
     ...hosts.map((host) =>
       phase(`Upgrade ${host.name}, as soon as the cluster can tolerate the restart of its agent`, () =>
@@ -77,7 +77,7 @@ export async function upgradeHosts(laptop: Laptop, options: HostOptions): Promis
     )
   if (
     await reviewAndApply(options, phases.flat(), [
-      'Your containers keep running. A host whose new agent fails is rolled back.',
+      'Your containers keep running. A new agent or a new Traefik that fails is rolled back.',
       ...(await quorumWarnings(hosts, 'restarts its agent')),
       ...notes,
     ])

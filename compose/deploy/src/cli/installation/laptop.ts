@@ -61,9 +61,9 @@ export interface ClusterOptions {
 
 export interface Release {
   installFiles(hosts: readonly Server[]): Promise<void>
-  /** Replaces images that were built from other sources. */
-  installImages(hosts: readonly Server[], names: readonly string[]): Promise<void>
-  /** Installs the files, and replaces the containers as soon as the cluster can spare the agent. Requires the images. */
+  /** Replaces images that were built from other sources. With `fetchesUpdates`, also those that lack security updates. */
+  installImages(hosts: readonly Server[], names: readonly string[], options?: { fetchesUpdates: boolean }): Promise<void>
+  /** Installs the files, pulls Traefik, and replaces the containers as soon as the cluster can spare the agent. Requires the images. */
   upgrade(host: Server): Promise<void>
 }
 

@@ -10,6 +10,7 @@ import { readLine } from 'rollcall-installer/lib/prompt'
 import { inParallel } from 'rollcall-installer/lib/waiting'
 import { copyFiles } from 'rollcall-installer/remote/delivery'
 import { type ExaminedHost, examine, examineAll } from 'rollcall-installer/remote/facts'
+import { updateTraefikImage } from 'rollcall-installer/remote/image-updates'
 import { Machine } from 'rollcall-installer/remote/machine'
 import { deleteEntrySecrets, deleteHeldSettings, deleteKeptSecrets } from 'rollcall-installer/remote/removed-host'
 import { systemClock } from '../../../engine/clock.ts'
@@ -25,7 +26,7 @@ import { type KnownHost, pluginDirectory } from '../../access/settings.ts'
 import { systemNetwork } from '../../sites/system-network.ts'
 import type { Server, ServerAddress } from '../host-machine.ts'
 import type { ClusterOptions, ExaminationOptions, ImageSharing, Laptop, Release } from '../laptop.ts'
-import { findRelease, type HostRelease } from './host-release.ts'
+import { findRelease, type HostRelease, sayFor } from './host-release.ts'
 import { installRelease, shareImages } from './image-copies.ts'
 import { runScript } from './scripts.ts'
 import { SshMachine } from './ssh-machine.ts'
@@ -97,7 +98,7 @@ export class SystemLaptop implements Laptop {
     const release = findRelease(archive)
     return {
       installFiles: async (hosts) => void (await inParallel(hosts.map(shellOf), release.installFiles)),
-      installImages: (hosts, names) => installRelease(release, hosts.map(shellOf), names),
+      installImages: (hosts, names, options) => installRelease(release, hosts.map(shellOf), names, options),
       upgrade: (host) => upgrade(shellOf(host), release),
     }
   }
@@ -147,5 +148,6 @@ async function upgrade(server: ExaminedHost, release: HostRelease): Promise<void
       command`sh -ec 'cd "$0/compose"; echo "*" >../.gitignore
       for each in ../../compose/.env ../../compose/*; do [ -e "$(basename "$each")" ] || ln -s "$each" .; done' ${host.folder}`,
     )
+  await updateTraefikImage(host.machine, host.settings, sayFor(host))
   await runScript(host, 'join', command`--yes`)
 }
