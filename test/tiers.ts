@@ -125,6 +125,7 @@ export const testRows: readonly TestRow[] = [
   ['registry/test/web/access-control', 'ci', 'web', 40],
   ['registry/test/conformance/*', 'ci', 'consul', 20],
   ['registry/test/processes/{cluster,recover,damage}', 'ci', 'agents', 50],
+  ['registry/test/processes/rotation', 'ci', 'agents', 100],
   ['registry/test/processes/{tls,command-line,backups,sources,stop}', 'ci', 'agents', 20],
   ['registry/test/sim/{agents,durability}', 'ci', 'consensus', 60],
   ['registry/test/sim/agent-{network-peers,suspected-hosts}', 'ci', 'agents'],

@@ -6,7 +6,9 @@ import type { NetworkPeersShape } from '../../registry/src/api/network-peers.ts'
 import { type Host, run } from '../../registry/test/processes/cluster.ts'
 import { presentAgent } from '../../registry/test/processes/program.ts'
 import { tunnelHost, wireGuardKey } from '../../registry/test/store/network-samples.ts'
+import { mentioning } from '../mentions.ts'
 import { previousAgent } from './program.ts'
+import { previousRelease } from './releases.ts'
 import { UpgradedCluster } from './rolling-upgrade.ts'
 
 const managementTokenIn = (output: string): string => /^Management token.*: (.*)$/m.exec(output)?.[1] ?? ''
@@ -36,7 +38,13 @@ describe('a cluster that the previous release has secured', () => {
     const made = await first.http('PUT', `/v1/rollcall/security/join-token?token=${token}`)
     joinToken = ((await made.json()) as { Token: string }).Token
     async function* order() {
-      for (const host of cluster.hosts) yield { host, bundle: presentAgent }
+      for (const host of cluster.hosts) {
+        if (host === cluster.hosts.at(-1)) {
+          const rotation = first.http('PUT', `/v1/rollcall/security/rotation?token=${token}`)
+          await assert.rejects(rotation, mentioning(host.name, previousRelease.version, 'upgrade'))
+        }
+        yield { host, bundle: presentAgent }
+      }
     }
     const { lost, doubleLocks } = await cluster.upgrade(order())
     assert.deepEqual({ lost, doubleLocks }, { lost: [], doubleLocks: 0 })
@@ -57,5 +65,15 @@ describe('a cluster that the previous release has secured', () => {
       Hosts.map(({ Name }) => Name),
       [first.name, 'nas'],
     )
+  })
+
+  it('raises its level for a rotation, which ends the tokens of the release', async () => {
+    const old = readFileSync(join(first.dataDir, 'security/tokens/registrator'), 'utf8').trim()
+    const environment = { CONSUL_HTTP_ADDR: `${first.address}:8500`, CONSUL_HTTP_TOKEN: token }
+    for (const flags of [[], ['-retire']]) {
+      const { code, output } = await run(['secure', 'rotate', ...flags], undefined, environment)
+      assert.equal(code, 0, output)
+    }
+    await assert.rejects(first.http('GET', `/v1/acl/token/self?token=${old}`), /403/)
   })
 })

@@ -1,7 +1,7 @@
 /** Which clusters a host of this release may be upgraded in, or may join. */
 import assert from 'node:assert/strict'
 import type { ClusterReleases, MemberStatus } from '../../scripts/installer/lib/questions.ts'
-import { upgradeObstacle } from '../../scripts/installer/lib/upgrade-check.ts'
+import { rollbackObstacle, upgradeObstacle } from '../../scripts/installer/lib/upgrade-check.ts'
 import { assertMentions } from '../mentions.ts'
 import { matchSnapshot } from '../snapshot.ts'
 import { agentSays, JoinStandIn, settings } from './join-stand-in.ts'
@@ -13,6 +13,15 @@ const clusterOf = (agents: string[], level = 9): ClusterReleases => ({
     const [version = '', status = 'alive'] = text.split(' ')
     return { name: `host${index + 1}`, version, status: status as MemberStatus }
   }),
+})
+
+describe("the rollback's check", () => {
+  it('refuses the previous release only after the level has been raised', () => {
+    const agents = ['0.10.0', '0.10.0']
+    assert.equal(rollbackObstacle(clusterOf(agents, 9), '0.9.0'), undefined)
+    assert.equal(rollbackObstacle(clusterOf(agents, 10), '0.10.0'), undefined)
+    assertMentions(rollbackObstacle(clusterOf(agents, 10), '0.9.0'), '0.9.0', 'level 10', 'docs/guides/upgrade.md')
+  })
 })
 
 describe("the upgrade's check", () => {

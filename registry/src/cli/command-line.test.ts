@@ -27,7 +27,7 @@ describe('a line of the command line', () => {
     const subcommands = async (name: string) =>
       /^Subcommands:\n(.+\n)+/m.exec((await type(name, '-help')).output)?.[0].match(/(?<=^ {4})\S+/gm)
     assert.deepEqual(await subcommands('network'), ['add-device', 'remove-device'])
-    assert.deepEqual(await subcommands('secure'), ['init', 'join', 'join-token'])
+    assert.deepEqual(await subcommands('secure'), ['init', 'join', 'join-token', 'rotate'])
     assert.equal(await subcommands('status'), undefined)
   })
 

@@ -220,6 +220,14 @@ describe('a cluster that begins protected', () => {
     observer.start(`-retry-join=${first.address}`)
     await until('a read there', async () => (await manage(observer, 'kv', 'get', 'back')).output === 'b\n', 45_000)
   })
+
+  it('a rotation waits for a stopped client agent, which follows it also with an expired certificate', async () => {
+    await outdate(observer, authority)
+    await first.http('PUT', `/v1/rollcall/security/rotation?token=${management}`)
+    observer.start(`-retry-join=${first.address}`)
+    for (const flags of [[], ['-retire']]) assert.equal((await manage(first, 'secure', 'rotate', ...flags)).code, 0)
+    assert.equal((await manage(observer, 'kv', 'get', 'back')).output, 'b\n')
+  })
 })
 
 describe('a host that joins the tunnel', () => {
@@ -320,5 +328,16 @@ describe('a host that joins the tunnel', () => {
     assert.equal(readFileSync(identityFile, 'utf8'), before)
     rmSync(nodeFile)
     assertMentions((await joinWith(`-tunnel-key=${wireGuardKey(2)}`)).output, '-advertise=')
+  })
+
+  it('joins its own cluster again after a rotation that it has missed', async () => {
+    const environment = { CONSUL_HTTP_ADDR: `${first.address}:8500`, CONSUL_HTTP_TOKEN: management }
+    for (const flags of [[], ['-retire']]) await run(['secure', 'rotate', ...flags], undefined, environment)
+    const [, clusterId] = /"cluster": ?"([^"]+)"/.exec(readFileSync(join(first.dataDir, 'node.json'), 'utf8')) ?? assert.fail('no cluster')
+    const nodeFile = { format: 1, id: crypto.randomUUID(), cluster: clusterId }
+    writeFileSync(join(nas.dataDir, 'node.json'), JSON.stringify(nodeFile))
+    await renewToken()
+    const { code, output } = await joinWith(`-tunnel-key=${wireGuardKey(2)}`)
+    assert.equal(code, 0, output)
   })
 })

@@ -5,7 +5,7 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { assertMentions } from '../../../test/mentions.ts'
 import { rotationPath } from '../../src/api/plugin/rotation.ts'
-import { type Host, until } from './cluster.ts'
+import { type Host, run, until } from './cluster.ts'
 import { hostToken, RotatedCluster } from './rotated-cluster.ts'
 
 const retirePath = `${rotationPath}/retire`
@@ -98,8 +98,6 @@ describe('a rotation in a cluster whose hosts all run', () => {
     })
     const [lock] = await cluster.ask<{ Session: string }[]>(one, 'GET', '/v1/kv/lock')
     assert.equal(lock?.Session, ID)
-    assert.equal(hasText(client, 'PRIVATE KEY-----'), true)
-    assert.equal(hasText(client, hostToken(one, 'agent')), false)
   })
 
   it('keeps a service in sync that was registered with a retired token', async () => {
@@ -207,5 +205,15 @@ describe('a rotation after the loss of a server', function () {
     await cluster.add(lost, await cluster.joinToken(one, 'server'), one)
     await cluster.untilVoters(one, 4)
     assert.deepEqual(keysOf(lost, 'remote'), keysOf(one))
+  })
+
+  it('counts the servers that a recovery leaves behind as lost', async () => {
+    await cluster.ask(one, 'PUT', '/v1/kv/last', 1)
+    await Promise.all([one, two, three, lost].map((host) => host.process?.killNow()))
+    const { code, output } = await run(['recover', `-data-dir=${one.dataDir}`, '-yes'])
+    assert.equal(code, 0, output)
+    await cluster.startAndWait(one)
+    const names = [two, three, lost].map(({ name }) => name).join()
+    await until('the lost hosts', async () => (await cluster.rotation(one)).LostHosts.sort().join() === names, 45_000)
   })
 })

@@ -3,10 +3,10 @@ import { fail } from '../lib/errors.ts'
 import { clusterAnswer, probeCommand } from '../lib/programs.ts'
 import type { ClusterReleases } from '../lib/questions.ts'
 import { hostTexts } from '../lib/scripts.ts'
-import { upgradeObstacle } from '../lib/upgrade-check.ts'
+import { rollbackObstacle, upgradeObstacle } from '../lib/upgrade-check.ts'
 import { inParallel } from '../lib/waiting.ts'
 import { askCluster } from './agent.ts'
-import { hasImage } from './engine.ts'
+import { hasImage, inspectImage } from './engine.ts'
 import type { Installation } from './installation.ts'
 
 /** Fails unless each of the named hosts may run this release. @param members the addresses to ask if this host's agent cannot tell */
@@ -20,6 +20,13 @@ export async function checkReleases(
     const obstacle = upgradeObstacle(cluster, name)
     if (obstacle) fail(obstacle)
   }
+}
+
+/** Fails if the cluster's level is too high for the release of that image. */
+export async function checkRollback({ agent }: Installation, image: string): Promise<void> {
+  const version = inspectImage(image, '{{index .Config.Labels "org.opencontainers.image.version"}}')
+  const obstacle = agent && version && rollbackObstacle(await askAgent(agent), version)
+  if (obstacle) fail(obstacle)
 }
 
 /** With the agent's token, or else with the user's token. */

@@ -12,6 +12,7 @@ describe('the grant to a host that joins again', () => {
       accessor: name,
       description: hostTokenDescription(name, 'host2'),
       policies: [`rollcall-${name}`],
+      created: 0,
     }))
     const proposals: { type: string; commit: () => void }[] = []
     const grants = new IdentityGrants({

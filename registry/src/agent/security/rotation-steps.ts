@@ -88,13 +88,14 @@ function awaitedHosts(rotation: Rotation, members: readonly Member[]): RotationS
   const step = rotationStep({ number, phase: phase === 'switched' ? 'switching' : phase })
   const present = withoutStaleNames(members).filter(({ status }) => status !== 'left')
   const behind = present.filter(({ tags }) => announcedStep(tags) < step)
-  const presentIds = new Set(present.map(({ tags }) => tags.id))
-  const unheard = rotation.members.filter(({ id }) => !presentIds.has(id))
+  const followers = members.filter(({ tags }) => announcedStep(tags) >= step)
+  const knownIds = new Set([...present, ...followers].map(({ tags }) => tags.id))
+  const absent = rotation.members.filter(({ id }) => !knownIds.has(id))
   return [
     ...behind.map(({ name, status }) => ({
       Node: name,
       Reason: status === 'failed' ? 'has failed: start it, or remove it' : 'has not completed this phase yet',
     })),
-    ...unheard.map(({ name }) => ({ Node: name, Reason: 'does not answer: start it, or remove it' })),
+    ...absent.map(({ name }) => ({ Node: name, Reason: 'is not running: start it, or remove it with "force-leave -prune"' })),
   ]
 }

@@ -3,13 +3,14 @@
  * that is gone while it is still recorded did not leave by itself, however it was removed: it is lost, and its disk has the CA's key.
  */
 import type { Io } from '../../io/io.ts'
-import { isLive, type NodeId } from '../../model.ts'
+import { isLive, type NodeId, type NodeName } from '../../model.ts'
 import type { Configuration } from '../../raft/message.ts'
 import { type RecordedHost, type RotationCommand, rotationFormat } from '../../store/secret-rotation.ts'
 import type { StoreView } from '../../store/view.ts'
 import type { Pools } from '../members/pools.ts'
 import { withoutStaleNames } from '../members/stale-names.ts'
 import type { Forward } from '../rpc/forward.ts'
+import { hostTokenAccessors } from './host-tokens.ts'
 
 /** The servers to which the log is sent. */
 export interface RaftServers {
@@ -20,7 +21,7 @@ export interface RaftServers {
 interface SecretHoldersOptions {
   io: Pick<Io, 'log'>
   self: RecordedHost
-  store: Pick<StoreView, 'level' | 'security' | 'nodeById'>
+  store: Pick<StoreView, 'level' | 'security' | 'acl' | 'nodeById'>
   forward: Pick<Forward, 'proposeOwn'>
   pools: Pick<Pools, 'members'>
   replica: RaftServers | undefined
@@ -36,10 +37,10 @@ export class SecretHolders {
     this.#options = options
   }
 
-  /** The members that have not left. */
+  /** A client agent leaves whenever it is stopped, so it counts as a member for as long as it has its tokens. */
   members(): RecordedHost[] {
     return withoutStaleNames(this.#options.pools.members('lan'))
-      .filter(({ status }) => status !== 'left')
+      .filter(({ name, status, tags }) => status !== 'left' || (tags.role === 'node' && this.#hasTokens(name)))
       .map(({ name, tags }) => ({ id: tags.id ?? '', name }))
   }
 
@@ -70,16 +71,23 @@ export class SecretHolders {
       io.log('warn', 'security', "a server was removed with the cluster's secrets on its disk; rotate them", { name })
     }
     if (rotation === undefined || rotation.phase === 'idle') return
-    const memberIds = new Set(this.members().map(({ id }) => id))
+    const members = this.members()
+    const memberIds = new Set(members.map(({ id }) => id))
     // After a restart, gossip may not know a member yet, but the catalog does.
-    const gone = rotation.members.filter(
+    const absent = rotation.members.filter(
       ({ id }) => !memberIds.has(id) && !this.#receivesLog(id) && store.nodeById(id) === undefined,
     )
+    // A host that has joined again under the same name has replaced those tokens.
+    const gone = absent.filter(({ name }) => !this.#hasTokens(name) || members.some((member) => member.name === name))
     for (const { id } of gone) await forward.proposeOwn({ type: 'security.removeHost', id, isLost: true })
   }
 
   #recordOf(id: NodeId): RecordedHost | undefined {
     return this.#options.store.security.security?.servers?.find((server) => server.id === id)
+  }
+
+  #hasTokens(name: NodeName): boolean {
+    return hostTokenAccessors(name, this.#options.store.acl).length > 0
   }
 
   #receivesLog(id: NodeId): boolean {

@@ -589,6 +589,11 @@ export class ClusterSecuritySetup implements SecurityApi {
     if (proof?.node !== undefined && !sameName(proof.node, request.node)) {
       throw new Refused(`this host joined as ${proof.node}; to use a different name, join the host again`)
     }
+    // The old certificate of a former host is still trusted, but gossip does not admit that host.
+    const isRotating = (this.#options.store.security.security?.rotation?.phase ?? 'idle') !== 'idle'
+    if (isRotating && !this.#members().some((member) => sameName(member.name, request.node) && isLive(member))) {
+      throw new Refused(`${request.node} is not a running member, so it gets no secrets during a rotation`)
+    }
     return this.#grants.grant(request)
   }
 

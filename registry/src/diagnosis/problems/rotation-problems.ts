@@ -4,8 +4,9 @@ import { listed } from '../../lib/counts.ts'
 import { code, phrase } from '../phrase.ts'
 import type { NextStep, Problem } from './problem.ts'
 
-const next: NextStep = { address: 'cluster', label: 'View cluster', command: 'docker rollcall access rotate' }
-const withoutPlugin = phrase`Without the Docker plugin, run ${code('registry secure rotate')}.`
+const command = 'docker rollcall access rotate'
+const next: NextStep = { address: 'cluster', label: 'View cluster', command }
+const commands = phrase`${code(command)}, or ${code('registry secure rotate')} without the Docker plugin`
 
 export function rotationProblems(rotation: RotationStatus): Problem[] {
   return [
@@ -21,7 +22,7 @@ function lostSecrets(hosts: readonly string[]): Problem {
     topic: 'access',
     tone: 'warn',
     title: `${subject} removed with the cluster's secrets still on disk`,
-    detail: phrase`Anyone who has such a disk can join the cluster and read all its data, until a rotation that began after the removal has replaced the secrets. ${withoutPlugin}`,
+    detail: phrase`Anyone who has such a disk can join the cluster and read all its data, until a rotation that began after the removal has replaced the secrets. Run ${commands}.`,
     next,
   }
 }
@@ -34,7 +35,7 @@ function unfinishedRotation({ Waiting: waiting }: RotationStatus): Problem {
     topic: 'access',
     tone: 'warn',
     title: `The rotation of the cluster's secrets ${cause}`,
-    detail: phrase`${reasons}The old secrets may be valid until the rotation ends. If its command was interrupted, run the command again. ${withoutPlugin}`,
+    detail: phrase`${reasons}The old secrets may be valid until the rotation ends. If its command is no longer running, continue with ${commands}.`,
     next,
   }
 }

@@ -5,7 +5,7 @@ a cluster that begins protected lets servers and clients in with their tokens, e
     Error: <host1>:8501 rejected the join request: unknown join token: it has been used up or deleted; create a new token with "registry secure join-token"
 a cluster that begins protected refuses hosts in words that say what to do, and never repeats the token:
   - |
-    Error: <host1>:8501 does not belong to the cluster that issued this join token: its CA has the fingerprint <fingerprint>, but the token expects <fingerprint>. The token was not sent
+    Error: <host1>:8501 does not belong to the cluster that issued this join token: its CA has the fingerprint <fingerprint>, but the token expects <fingerprint>. The token was not sent. If the cluster's secrets were rotated since, create a new token
   - |
     Error: cannot connect to <host4>:8501: connect ECONNREFUSED <host4>:8501; check that the cluster is secured, and that the server listens for HTTPS on an address that other hosts can reach (-client)
   - |

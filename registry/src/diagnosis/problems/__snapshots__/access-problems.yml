@@ -19,7 +19,7 @@ a cluster that has become protected says on its pages that it is still open, unt
     - Start a new server to replace it. Until then, you can safely leave the failed server in this list.
     - Versions
     - The agent runs Rollcall 0.2.0.
-    - The cluster uses data format level 9, the highest level that its agents support.
+    - The cluster uses data format level 10, the highest level that its agents support.
     - Cluster details
     - Sessions
     - none

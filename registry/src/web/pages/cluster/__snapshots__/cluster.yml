@@ -29,7 +29,7 @@ the page Cluster says without a leader which servers to start, and how to go on 
     - "Restoring a snapshot replaces the state on all servers, and discards everything written after the snapshot was taken. To restore, run: registry snapshot restore - <rollcall-dc1.snap"
     - Versions
     - The agent runs Rollcall 0.2.0.
-    - The cluster uses data format level 9, the highest level that its agents support.
+    - The cluster uses data format level 10, the highest level that its agents support.
     - Cluster details
     - Sessions
     - none
@@ -60,7 +60,7 @@ the page Cluster waits for nobody when enough servers are there to elect a leade
     - "Restoring a snapshot replaces the state on all servers, and discards everything written after the snapshot was taken. To restore, run: registry snapshot restore - <rollcall-dc1.snap"
     - Versions
     - The agent runs Rollcall 0.2.0.
-    - The cluster uses data format level 9, the highest level that its agents support.
+    - The cluster uses data format level 10, the highest level that its agents support.
     - Cluster details
     - Sessions
     - none
@@ -105,7 +105,7 @@ the page Cluster shows of each server how far behind it is, since when it is wel
     - "Restoring a snapshot replaces the state on all servers, and discards everything written after the snapshot was taken. To restore, run: registry snapshot restore - <rollcall-dc1.snap"
     - Versions
     - The agent runs Rollcall 0.2.0.
-    - The cluster uses data format level 9, the highest level that its agents support.
+    - The cluster uses data format level 10, the highest level that its agents support.
     - Cluster details
     - Sessions
     - none
@@ -169,7 +169,7 @@ the page Cluster says whether this agent saves snapshots by itself, and when it 
     - "Restoring a snapshot replaces the state on all servers, and discards everything written after the snapshot was taken. To restore, run: registry snapshot restore - <rollcall-dc1.snap"
     - Versions
     - The agent runs Rollcall 0.2.0.
-    - The cluster uses data format level 9, the highest level that its agents support.
+    - The cluster uses data format level 10, the highest level that its agents support.
     - Cluster details
     - Sessions
     - none
@@ -198,7 +198,7 @@ the page Cluster says whether this agent saves snapshots by itself, and when it 
     - "Restoring a snapshot replaces the state on all servers, and discards everything written after the snapshot was taken. To restore, run: registry snapshot restore - <rollcall-dc1.snap"
     - Versions
     - The agent runs Rollcall 0.2.0.
-    - The cluster uses data format level 9, the highest level that its agents support.
+    - The cluster uses data format level 10, the highest level that its agents support.
     - Cluster details
     - Sessions
     - none
@@ -230,7 +230,7 @@ the page Cluster does not guess how much of the log a server has that has not an
     - "Restoring a snapshot replaces the state on all servers, and discards everything written after the snapshot was taken. To restore, run: registry snapshot restore - <rollcall-dc1.snap"
     - Versions
     - The agent runs Rollcall 0.2.0.
-    - The cluster uses data format level 9, the highest level that its agents support.
+    - The cluster uses data format level 10, the highest level that its agents support.
     - Cluster details
     - Sessions
     - none
