@@ -28,7 +28,9 @@ const linesFor = (query: Command, ids: string[]): string[] => (ids.length > 0 ? 
 const allImages = (): string[] => docker`image ls --format {{.Repository}}:{{.Tag}}`.lines()
 const ownImages = (): string[] =>
   allImages().filter((name) =>
-    /^rollcall\/(registry|registrator|distributed_app|distributed_client|network|entry|base|traefik|before-update):/.test(name),
+    /^rollcall\/(registry|registrator|distributed_app|distributed_client|network|entry|base|traefik|before-update):/.test(
+      name,
+    ),
   )
 
 export function ownContainers(
