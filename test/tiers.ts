@@ -142,7 +142,7 @@ export const testRows: readonly TestRow[] = [
   ['test/packages/release', 'ci', 'packages'],
   ['test/scripts/{cluster,leave,run-installer,upgrade,upgrade-check}', 'ci', 'install', 25],
   [
-    'test/scripts/{join-*,counting-reporter,leave-*,probes,removed-host,user-files,firewall,port-rules,standby-rules}',
+    'test/scripts/{join-*,counting-reporter,image-updates,leave-*,probes,removed-host,user-files,firewall,port-rules,standby-rules}',
     'ci',
     'install',
     10,
@@ -152,7 +152,7 @@ export const testRows: readonly TestRow[] = [
   ['test/docker/gate/nat', 'release', 'nat', 900],
   ['test/docker/gate/first-user', 'release', 'install', 450],
   ['test/docker/gate/{upgrade,rollback}', 'release', 'install', 1200],
-  ['registrator/test/entry-{addresses,certificates,fallback,labels}', 'release', 'deploy', 30],
+  ['registrator/test/entry-{addresses,certificates,fallback,labels,replacement}', 'release', 'deploy', 30],
   ['compose/test/slow/ownership', 'release', 'deploy', 60],
   ['compose/test/slow/laptop', 'release', 'deploy', 60],
   ['compose/test/slow/log-pages', 'release', 'web', 15],
@@ -245,7 +245,7 @@ export const testRows: readonly TestRow[] = [
   ['test/docker/long/recipes', 'long', 'manual', 800],
   ['test/docker/long/guides', 'long', 'manual', 900],
   ['test/docker/long/{join,join-compose-1,join-line,restarts}', 'long', 'install', 200],
-  ['test/docker/long/{build,ipv6,notify-and-backup,resolvers}', 'long', 'install', 60],
+  ['test/docker/long/{build,entry-host,ipv6,notify-and-backup,resolvers}', 'long', 'install', 60],
   ['test/docker/long/doctor', 'long', 'doctor', 30],
 ]
 

@@ -122,7 +122,8 @@ function rollBack(): void {
 async function listenerObstacle(): Promise<string> {
   const connect = docker`run --rm --network container:${traefikContainer} --no-healthcheck --entrypoint bash rollcall/registrator -c ': </dev/tcp/127.0.0.1/80'`
   for (const elapsed = stopwatch(); !connect.succeeds(); await pause(0.3))
-    if (elapsed() >= 60 || Number(inspect(traefikContainer, '{{.RestartCount}}')) > 0) return 'is not listening on port 80'
+    if (elapsed() >= 60 || Number(inspect(traefikContainer, '{{.RestartCount}}')) > 0)
+      return 'is not listening on port 80'
   return ''
 }
 

@@ -19,8 +19,6 @@ const updatedBase = 'rollcall/base'
 /** Followed by the day of the latest pull. The newest Traefik may be old, and Docker does not record a pull without a change. */
 const pulledTag = 'rollcall/traefik:pulled-'
 
-type Shell = Pick<Machine, 'run' | 'must'>
-
 export interface ImageUpdate {
   /** The image that provides Debian. */
   origin: string
@@ -33,26 +31,26 @@ export interface ImageUpdate {
 }
 
 const today = (): string => new Date().toISOString().slice(0, 10)
-const pull = (machine: Shell, image: string): Promise<Outcome> =>
+const pull = (machine: Machine, image: string): Promise<Outcome> =>
   machine.run(command`timeout 600 docker pull -q ${image}`)
 const reasonOf = ({ all, status }: Outcome): string =>
   linesOf(all).find((line) => line.startsWith('E: ')) ?? (lastLine(all) || `exit status ${status}`)
 
 /** Empty without the image. */
-async function inspectImage(machine: Shell, image: string, format: string): Promise<string> {
+async function inspectImage(machine: Machine, image: string, format: string): Promise<string> {
   const { ok, text } = await machine.run(docker`image inspect --format ${format} ${image}`)
   // A login script may print lines first.
   return ok ? lastLine(text) : ''
 }
 
 /** The image to build from. scripts/images.sh makes the same choice. */
-export async function withUpdates(machine: Shell, origin: string): Promise<string> {
+export async function withUpdates(machine: Machine, origin: string): Promise<string> {
   const madeFrom = await inspectImage(machine, updatedBase, '{{index .Config.Labels "rollcall.origin"}}')
   return madeFrom && madeFrom === (await inspectImage(machine, origin, '{{.Id}}')) ? updatedBase : origin
 }
 
 /** Rebuilds all the images with the updates, or else gives every tag its former image back. */
-export async function updateImages(machine: Shell, update: ImageUpdate): Promise<void> {
+export async function updateImages(machine: Machine, update: ImageUpdate): Promise<void> {
   const { origin, dockerfile, names, build, say } = update
   try {
     await restoringTags(machine, [origin], async () => {
@@ -83,7 +81,7 @@ export async function updateImages(machine: Shell, update: ImageUpdate): Promise
 }
 
 /** Changes whenever Debian publishes a package, so that only then the build leaves its cache. Fails soon without a mirror. */
-async function packageListHash(machine: Shell, image: string, network: readonly string[]): Promise<string> {
+async function packageListHash(machine: Machine, image: string, network: readonly string[]): Promise<string> {
   const script = `timeout 120 apt-get -qq update --error-on=any -o Acquire::Retries=0 -o Acquire::http::Timeout=10 &&
     cat /var/lib/apt/lists/*Release | sha256sum`
   const outcome = await machine.run(
@@ -95,7 +93,7 @@ async function packageListHash(machine: Shell, image: string, network: readonly 
 }
 
 /** A second tag keeps each image meanwhile, because containerd's image store deletes an image that loses its last tag. */
-async function restoringTags(machine: Shell, tags: readonly string[], work: () => Promise<void>): Promise<void> {
+async function restoringTags(machine: Machine, tags: readonly string[], work: () => Promise<void>): Promise<void> {
   const pairs = tags.flatMap((tag) => [tag, `rollcall/before-update:${tag.replaceAll(/\W/g, '-').slice(0, 100)}`])
   const forEachPair = (script: string): Promise<Outcome> =>
     machine.run(command`sh -c 'while [ $# -gt 0 ]; do tag=$1 kept=$2; shift 2; ${script}; done' sh ${pairs}`)
@@ -113,7 +111,7 @@ async function restoringTags(machine: Shell, tags: readonly string[], work: () =
 
 /** @param settings those of compose/.env */
 export async function updateTraefikImage(
-  machine: Shell,
+  machine: Machine,
   settings: Readonly<Record<string, string | undefined>>,
   say: ImageUpdate['say'],
 ): Promise<void> {
