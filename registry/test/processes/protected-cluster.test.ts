@@ -333,7 +333,8 @@ describe('a host that joins the tunnel', () => {
   it('joins its own cluster again after a rotation that it has missed', async () => {
     const environment = { CONSUL_HTTP_ADDR: `${first.address}:8500`, CONSUL_HTTP_TOKEN: management }
     for (const flags of [[], ['-retire']]) await run(['secure', 'rotate', ...flags], undefined, environment)
-    const [, clusterId] = /"cluster": ?"([^"]+)"/.exec(readFileSync(join(first.dataDir, 'node.json'), 'utf8')) ?? assert.fail('no cluster')
+    const [, clusterId] =
+      /"cluster": ?"([^"]+)"/.exec(readFileSync(join(first.dataDir, 'node.json'), 'utf8')) ?? assert.fail('no cluster')
     const nodeFile = { format: 1, id: crypto.randomUUID(), cluster: clusterId }
     writeFileSync(join(nas.dataDir, 'node.json'), JSON.stringify(nodeFile))
     await renewToken()

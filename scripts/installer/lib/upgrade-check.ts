@@ -55,6 +55,7 @@ function explanation(facts: string[], returningHost: string | undefined): string
 
 /** @param version the release that a rollback would start. @returns why that release cannot read the cluster's data */
 export function rollbackObstacle(cluster: ClusterReleases | undefined, version: string): string | undefined {
-  if (cluster === undefined || cluster.level <= previousRelease.level || compareWithPrevious(version) > 0) return undefined
+  if (cluster === undefined || cluster.level <= previousRelease.level || compareWithPrevious(version) > 0)
+    return undefined
   return `cannot roll back to ${version}, because the cluster is at data format level ${cluster.level}, which that release cannot read. Nothing was changed on this host; see "Roll back" in docs/guides/upgrade.md`
 }

@@ -1,6 +1,6 @@
 /** upgrade.sh: replaces Rollcall's containers on this host, while the cluster and the user's containers keep running. */
 import { askCluster, sayWhatIf } from '../host/agent.ts'
-import { checkReleases } from '../host/cluster-releases.ts'
+import { checkReleases, checkRollback } from '../host/cluster-releases.ts'
 import { endStandby, hasStandby, standbyContainer, standbyMinutes } from '../host/dns-standby.ts'
 import { installPlugin } from '../host/docker-plugin.ts'
 import { checkRequirements, imageId, inspect, isRunning, requireDocker } from '../host/engine.ts'
@@ -50,7 +50,8 @@ export async function upgrade(root: string, args: string[]): Promise<void> {
   if (!host.hasSettings)
     fail('this host has not joined a cluster yet (compose/.env does not exist); run scripts/join.sh first')
   const builds = new Builds(host, rollsBack)
-  if (!rollsBack) await checkReleases(host, [host.name], addressesIn(host.setting('JOIN_IP')))
+  if (rollsBack) await checkRollback(host, builds.wanted('registry'))
+  else await checkReleases(host, [host.name], addressesIn(host.setting('JOIN_IP')))
   const getsImages = !rollsBack && !flags['no-build']
   if (getsImages && isDryRun)
     say('--dry-run neither builds nor loads images, so this plan is for the images that the host has now')

@@ -96,6 +96,9 @@ function awaitedHosts(rotation: Rotation, members: readonly Member[]): RotationS
       Node: name,
       Reason: status === 'failed' ? 'has failed: start it, or remove it' : 'has not completed this phase yet',
     })),
-    ...absent.map(({ name }) => ({ Node: name, Reason: 'is not running: start it, or remove it with "force-leave -prune"' })),
+    ...absent.map(({ name }) => ({
+      Node: name,
+      Reason: 'is not running: start it, or remove it with "force-leave -prune"',
+    })),
   ]
 }
