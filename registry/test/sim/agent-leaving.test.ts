@@ -1,8 +1,9 @@
-/** The fate of the tokens that a protected cluster gave to a host, when the host leaves or is removed. */
+/** The fate of the tokens that a protected cluster gave to a host, when the host leaves or is removed, and the confirmation of a departure. */
 import assert from 'node:assert/strict'
 import { assertMentions } from '../../../test/mentions.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
 import { hostTokenAccessors } from '../../src/agent/security/host-tokens.ts'
+import { loadJson } from '../../src/agent/storage/json-file.ts'
 import { newestFormat } from '../../src/format-versions.ts'
 import { Random } from '../../src/io/random.ts'
 import type { Millis } from '../../src/model.ts'
@@ -55,7 +56,11 @@ async function protectedCluster() {
   await until('the level', () => agents.running().length === 3 && agent('s1').view.level === newestFormat)
   await settled(agent('s1').security.protect(securityStages.certificates))
   await until('the tokens', () => ['s1', 's2', 's3'].every((host) => tokensOf(host).length === 4))
-  return { agents, until, ask, agent, tokensOf }
+  const isRemovalConfirmed = async (name: string) => {
+    const saved = await settled(loadJson(world.nodes.get(name)!.disk.open(), 'node.json'))
+    return (saved as { removalConfirmed?: boolean }).removalConfirmed === true
+  }
+  return { agents, until, ask, agent, tokensOf, isRemovalConfirmed }
 }
 
 describe('the tokens of a host', () => {
@@ -96,5 +101,53 @@ describe('the tokens of a host', () => {
     assert.equal(await ask('s1', 'PUT', '/v1/agent/force-leave/s3?prune'), '200 ')
     await until('their end', () => tokensOf('s3').length === 0)
     assert.match(await ask('s1', 'PUT', '/v1/agent/force-leave/s3?prune'), /^500 .*No node found/)
+  })
+})
+
+describe('the departure of a server', () => {
+  async function clusterToLeave() {
+    const cluster = await protectedCluster()
+    const { agents, until, ask } = cluster
+    const leave = async (name: string) => {
+      assert.equal(await ask(name, 'PUT', '/v1/agent/leave'), '200 ')
+      await until('its end', () => !agents.isUp(name), 120_000)
+    }
+    const leader = () => agents.leader()?.name ?? assert.fail('no leader')
+    return { ...cluster, leave, leader }
+  }
+
+  it('is confirmed for each leader in turn, except for the last server', async () => {
+    const { leave, leader, isRemovalConfirmed } = await clusterToLeave()
+    const confirmations: boolean[] = []
+    for (let count = 0; count < 3; count++) {
+      const name = leader()
+      await leave(name)
+      confirmations.push(await isRemovalConfirmed(name))
+    }
+    assert.deepEqual(confirmations, [true, true, false])
+  })
+
+  it('is not confirmed while the remaining servers have no quorum', async () => {
+    const { agents, until, agent, leader, isRemovalConfirmed } = await clusterToLeave()
+    const [failing = '', leaving = ''] = ['s1', 's2', 's3'].filter((name) => name !== leader())
+    agents.down(failing, true)
+    let hasLeft = false
+    void agent(leaving)
+      .leave(true)
+      .then(() => {
+        hasLeft = true
+      })
+    await until('its departure', () => hasLeft, 120_000)
+    assert.equal(await isRemovalConfirmed(leaving), false)
+  })
+
+  it('no longer counts as confirmed after the server has started again', async () => {
+    const { agents, until, leave, tokensOf, isRemovalConfirmed } = await clusterToLeave()
+    await leave('s3')
+    assert.equal(await isRemovalConfirmed('s3'), true)
+    agents.start('s3')
+    await until('its new tokens', () => tokensOf('s3').length === 4)
+    agents.down('s3', true)
+    assert.equal(await isRemovalConfirmed('s3'), false)
   })
 })
