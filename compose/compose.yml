@@ -144,8 +144,9 @@ services:
       MEASURE_SIZES: "${MEASURE_SIZES:-}"
       DNS_BIND: "${DNS_BIND:-172.17.0.1}"
       AGENT_URL: http://127.0.0.1:8400
-      # For the warnings about ports on a public address.
+      # The recovery process reads the address of the HTTP API from this container.
       HTTP_BIND: "${HTTP_BIND:-0.0.0.0}"
+      # For the warnings about ports on a public address.
       NETWORK_ENDPOINT: "${NETWORK_ENDPOINT:-}"
       CONSUL_HTTP_TOKEN: "${AGENT_TOKEN:-}"
       CONSUL_HTTP_TOKEN_FILE: "${AGENT_TOKEN_FILE:-}"

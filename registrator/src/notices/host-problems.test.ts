@@ -5,7 +5,6 @@ import { type AddressInfo, createServer } from 'node:net'
 import type { Condition } from 'registry/notice-debouncer'
 import type { Notice } from 'registry/notices'
 import { EngineTimeout, usualSetUp } from '../docker/engine.ts'
-import { publicApi } from '../starter/public-ports.ts'
 import { engineProblems, firewallProblems } from './host-problems.ts'
 import { reachesDns } from './host-watch.ts'
 import { ProblemPoller } from './problem-poller.ts'
@@ -96,16 +95,16 @@ describe('faults of the host that the registrator meets', () => {
   })
 })
 
-describe('a public address of the HTTP API', () => {
+describe('a public port', () => {
   it('is reported without shortening the polling interval, because the condition is permanent', async () => {
     const kinds: string[] = []
-    const delayWith = (addresses: string[]) =>
+    const delayWith = (subjects: string[]) =>
       new ProblemPoller({
-        find: async () => publicApi('0.0.0.0', addresses, 'bridge'),
+        find: async () => subjects.map((subject) => ({ kind: 'public-database', subject, facts: {}, gracePeriod: 0 })),
         report: async (notices) => void kinds.push(...notices.map(({ kind }) => kind)),
         wall: () => 0,
       }).poll()
-    assert.equal(await delayWith(['203.0.113.10']), await delayWith(['192.168.1.10']))
-    assert.deepEqual(kinds, ['public-api'])
+    assert.equal(await delayWith(['db:5432']), await delayWith([]))
+    assert.deepEqual(kinds, ['public-database'])
   })
 })

@@ -10,7 +10,6 @@
  *   DNS_BIND       environment: the address at which the registry answers
  *   AGENT_URL      environment: the HTTP API of a registry in a container network, with CONSUL_HTTP_TOKEN or its file. Without it, forwarding is not watched
  *   HOST_AGENT_URL environment: replaces AGENT_URL for a registry in the host's network
- *   HTTP_BIND      environment: the address at which the HTTP API listens
  *   NETWORK_ENDPOINT   environment: ADDRESS:PORT of a tunnel host. Database ports are watched only if that address is public
  */
 
@@ -27,7 +26,7 @@ import { FailedContainers } from './failed-containers.ts'
 import { HostNameservers } from './host-nameservers.ts'
 import { oldImages } from './old-images.ts'
 import { connectionWay, PacketForwarding } from './packet-forwarding.ts'
-import { publicApi, publicPorts } from './public-ports.ts'
+import { publicPorts } from './public-ports.ts'
 import { reportToAgent, sendToAgent } from './report-to-agent.ts'
 import { sampleReporter } from './resources/sample-reporter.ts'
 import { Sampler } from './resources/sampler.ts'
@@ -35,7 +34,7 @@ import { Sampler } from './resources/sampler.ts'
 /** The copy of resolv.conf, in the volume that the registry has, too. */
 const resolvFile = '/host-dns/resolv.conf'
 const { STARTER_INTERVAL = '5', HOST_ROOT, DNS_BIND = '', AGENT_URL = '' } = process.env
-const { HOST_AGENT_URL = '', HTTP_BIND = '', NETWORK_ENDPOINT = '' } = process.env
+const { HOST_AGENT_URL = '', NETWORK_ENDPOINT = '' } = process.env
 const endpointAddress = NETWORK_ENDPOINT.replace(/:\d+$/, '')
 const every = Number(STARTER_INTERVAL) * 1000
 const say = (message: string): void => print(`starter: ${message}`)
@@ -70,7 +69,6 @@ function watchHost(containers: FailedContainers | undefined): void {
   const poller = new ProblemPoller({
     find: async () => [
       ...(AGENT_URL === '' ? [] : await forwarding.faults()),
-      ...publicApi(HTTP_BIND, hostAddresses(), AGENT_URL === '' ? 'host' : 'bridge'),
       ...(await findPublicPorts(containers)),
       ...(containers ? await oldImages((path) => containers.read(path), Date.now()).catch(() => []) : []),
     ],

@@ -1,17 +1,7 @@
 import assert from 'node:assert/strict'
-import { publicApi, publicPorts } from './public-ports.ts'
+import { publicPorts } from './public-ports.ts'
 
 describe('the public ports of a host', () => {
-  it('include the HTTP API if HTTP_BIND covers a public address', () => {
-    const at = (bind: string, ...addresses: string[]) =>
-      publicApi(bind, ['127.0.0.1', ...addresses], 'bridge')[0]?.subject
-    assert.equal(at('0.0.0.0', '100.64.0.1', '203.0.113.10'), '203.0.113.10')
-    assert.equal(at('100.64.0.1', '100.64.0.1', '203.0.113.10'), undefined)
-    assert.equal(at('0.0.0.0', '192.168.1.10', '2001:db8::1'), undefined)
-    assert.equal(at('[::]', '192.168.1.10', '2001:db8::1'), '2001:db8::1')
-    assert.equal(at('', '203.0.113.10'), undefined)
-  })
-
   interface Running {
     port: number
     /** The address in `ports`; undefined for a port that is only exposed. */

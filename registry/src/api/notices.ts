@@ -24,7 +24,7 @@ export interface Notice {
 /** The kind of notice with which the leader reports an auth method without keys. Only `acl:read` reveals its subject and reason. */
 export const missingKeysKind = 'missing-login-keys'
 
-/** The starter reports that the HTTP API listens on a public address, the subject. The fact `network` is `host` or `bridge`. */
+/** A starter of the previous release reports that the HTTP API listens on a public address, the subject. The fact `network` is `host` or `bridge`. */
 export const publicApiKind = 'public-api'
 /** The starter reports a guarded port without consent, with `container`, `project`, `hostPort`, `containerPort`, `protocol`, `network` and `reach`. */
 export const publicPortKinds = { database: 'public-database', site: 'public-site', relay: 'public-relay' } as const

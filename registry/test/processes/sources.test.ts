@@ -147,7 +147,7 @@ describe('an agent that checks sources', () => {
     one.startServer([], ofCompose())
     const joinToken = await until('a join token', async () => {
       const made = await one.run([program, 'secure', 'join-token', '-token-only', '-uses=2'], { CONSUL_HTTP_TOKEN })
-      return made.code === 0 && made.output.trim()
+      return made.code === 0 ? made.output.trim() : undefined
     })
     writeFileSync(join(network.folder, 'SHA256SUMS'), '')
     const joinFiles = join(import.meta.dirname, '../../../compose/image/join-files.mjs')

@@ -52,7 +52,7 @@ export function withoutTunnelTests(internet: Internet): void {
       const [shown, examined] = [await registry('status'), await registry('doctor')]
       assertMentions(created, 'public address', publicAddresses.vps, 'unencrypted')
       for (const output of [shown.output, examined.output])
-        assertMentions(output, /public\s+address/, publicAddresses.vps, 'ufw')
+        assertMentions(output, /public\s+address/, publicAddresses.vps, 'forged')
       assert.deepEqual([shown.code, examined.code], [0, 1])
     })
 

@@ -41,14 +41,17 @@ describe('ports on a public address', () => {
   })
 
   it('are only unencrypted if the agent checks sources, unless the agent allows everybody', () => {
-    const node = { ...reader.node.node, id: '', name: 'vps', address: '203.0.113.10' }
-    reader.register({ name: 'vps' })
-    reader.node.apply({ type: 'catalog.register', node, checks: [] })
+    const { acl, view } = reader.api
+    const state = completed(clusterStateSteps(reader.api))
+    const hosts = state.hosts.map((host) => ({
+      ...host,
+      node: { ...host.node, address: '203.0.113.10' },
+      role: 'server' as const,
+    }))
     const warningsWith = (AllowFrom: string[]) =>
-      exposureWarnings(
-        { acl: reader.api.acl, view: reader.api.view, configuration: () => ({ AllowFrom }) },
-        completed(clusterStateSteps(reader.api)),
-      ).map(({ detail }) => plainText(detail))
+      exposureWarnings({ acl, view, configuration: () => ({ AllowFrom }) }, { ...state, hosts }).map(({ detail }) =>
+        plainText(detail),
+      )
     matchSnapshot(warningsWith([]))
     assertMentions(warningsWith(['0.0.0.0/0']), 'anyone on the internet', '203.0.113.10')
   })

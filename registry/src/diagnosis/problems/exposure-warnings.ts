@@ -27,20 +27,20 @@ export function exposureWarnings(api: SecurityApi, { hosts, isStillOpen }: Clust
   if (exposed.length === 0) return []
   const addresses = shortened(exposed.map(({ name, address }) => `${address} (${name})`))
   const hasOpenApi = hosts.some(({ notices }) => notices.some(({ kind }) => kind === publicApiKind))
-  const danger =
-    refusesInternet(api.configuration()) && !hasOpenApi
-      ? `This agent refuses unknown public addresses, but the traffic of ${addresses} is not encrypted, and a source address can be forged.`
-      : `Unless a firewall blocks the agent's ports, anyone on the internet can read and change all data through ${addresses}.`
   const firewall = exposed.every(({ usesHostNetwork }) => usesHostNetwork)
     ? "The agent uses the host's network, so a firewall on the host, such as ufw, can block its ports."
     : "Docker's published ports bypass ufw; use your provider's firewall or the DOCKER-USER chain."
+  const danger =
+    refusesInternet(api.configuration()) && !hasOpenApi
+      ? `This agent refuses unknown public addresses, but the traffic of ${addresses} is not encrypted, and a source address can be forged.`
+      : `Unless a firewall blocks the agent's ports, anyone on the internet can read and change all data through ${addresses}. ${firewall}`
   return [
     {
       id: 'public-cluster',
       topic: 'access',
       tone: 'warn',
       title: `The cluster ${isStillOpen ? 'allows requests without a token' : 'is unsecured'} and listens on a public address`,
-      detail: phrase`${danger} ${firewall}${
+      detail: phrase`${danger}${
         hasOpenApi && ' After an upgrade, a Docker host refuses unknown public addresses.'
       }${!isStillOpen && phrase` Run the following command in Rollcall's directory to secure the cluster without downtime. Without Docker, run ${code('registry secure')} on a server instead.`}`,
       next: {
