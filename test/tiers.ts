@@ -219,6 +219,7 @@ export const testRows: readonly TestRow[] = [
   ['test/docker/long/upgrade', 'long', 'install', 200],
   ['test/docker/long/protected-pipeline', 'long', 'deploy', 700],
   ['test/docker/long/laptop-growth', 'long', 'install', 900],
+  ['test/docker/long/access', 'long', 'install', 800],
   ['test/docker/long/witness{,-nat}', 'long', 'deploy', 900],
   ['test/docker/long/registrator', 'long', 'registrator', 150],
   ['test/docker/long/host-loss', 'long', 'deploy', 900],
