@@ -5,14 +5,14 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Agent } from '../../agent/agent.ts'
-import { defaultGateway } from '../../config/addresses/host-addresses.ts'
+import { defaultGateway, hostAddresses } from '../../config/addresses/host-addresses.ts'
 import type { AgentConfig } from '../../config/agent-config.ts'
 import { BadRequest } from '../../errors.ts'
 import { parseAddress } from '../../io/address.ts'
 import type { Log } from '../../io/io.ts'
 import { isPublicAddress } from '../../lib/ip.ts'
 import type { AgentTls } from '../agent-tls.ts'
-import { dockerProxy } from './docker-proxy.ts'
+import { dockerNetworks, dockerProxy } from './docker-proxy.ts'
 import { SourceCheck } from './source-check.ts'
 
 export function sourceFlags({ ROLLCALL_ALLOW_FROM: allowed = '' }: NodeJS.ProcessEnv): string[] {
@@ -29,11 +29,12 @@ interface CheckedParts {
 /** Undefined if the agent serves every source. */
 export function openSourceCheck(config: AgentConfig, { tls, agent, log }: CheckedParts): SourceCheck | undefined {
   if (config.allowFrom === undefined) return undefined
+  const { ROLLCALL_HTTP_BIND: httpBind } = process.env
   return new SourceCheck({
-    networks: config.allowFrom,
+    networks: [...config.allowFrom, ...dockerNetworks(httpBind, hostAddresses())],
     joinAddresses: joinAddresses(config),
     channels: config.server ? ['rpc', 'lan', 'wan'] : ['lan'],
-    proxy: dockerProxy(process.env.ROLLCALL_HTTP_BIND, config.advertise, defaultGateway()),
+    proxy: dockerProxy(httpBind, config.advertise, defaultGateway()),
     authenticates: (channel) => (channel === 'rpc' ? !tls.takesPlain : agent()?.requiresGossipKey(channel) === true),
     members: () => agent()?.memberAddresses(),
     log,

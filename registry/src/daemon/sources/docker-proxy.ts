@@ -2,6 +2,7 @@
  * Docker keeps the source of an IPv4 connection from another host. A container network has no IPv6, so a port that is published on IPv6
  * goes through Docker's userland proxy, and every client appears with the private address of the network's gateway.
  */
+import type { HostAddress } from '../../config/addresses/host-addresses.ts'
 import { isPublicAddress } from '../../lib/ip.ts'
 
 export interface DockerProxy {
@@ -20,6 +21,16 @@ export interface DockerProxy {
 export function dockerProxy(httpBind: string | undefined, advertise: string, gateway: string | undefined): DockerProxy {
   if (httpBind === undefined) return { address: undefined, hidesClients: false, hidesPeers: false }
   return { address: gateway, hidesClients: facesIpv6Internet(httpBind), hidesPeers: facesIpv6Internet(advertise) }
+}
+
+/**
+ * The networks from which this host's containers connect. Docker's address pools may be outside the private ranges.
+ * @param httpBind as for `dockerProxy`
+ */
+export function dockerNetworks(httpBind: string | undefined, addresses: readonly HostAddress[]): string[] {
+  return addresses
+    .filter(({ interface: name }) => httpBind !== undefined || /^(docker0|br-[\da-f]{12})$/.test(name))
+    .map(({ address, bits }) => `${address}/${bits}`)
 }
 
 function facesIpv6Internet(bind: string): boolean {

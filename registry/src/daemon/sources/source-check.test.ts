@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
 import { assertMentions } from '../../../../test/mentions.ts'
-import { config } from '../../../test/fake-host.ts'
+import { config, hostAddresses } from '../../../test/fake-host.ts'
 import type { Channel } from '../../io/io.ts'
 import { expectAllowList } from './agent-sources.ts'
-import { dockerProxy } from './docker-proxy.ts'
+import { dockerNetworks, dockerProxy } from './docker-proxy.ts'
 import { SourceCheck } from './source-check.ts'
 
 const channels: Channel[] = ['rpc', 'lan', 'wan']
@@ -74,6 +74,18 @@ describe('the check of sources', () => {
       assert.equal(check.clients('command line').admits(gateway), true, httpBind)
     }
     assert.equal(checkOf({ advertise: '2001:db8::1' }).check.peers.admits('lan', gateway), false)
+  })
+
+  it("counts Docker's networks as local, but not the provider's network of the host", () => {
+    const inContainer = hostAddresses([['eth0', '172.80.1.2/24']])
+    assert.deepEqual(dockerNetworks('0.0.0.0', inContainer), ['127.0.0.1/8', '172.80.1.2/24'])
+    const onHost = hostAddresses([
+      ['eth0', '203.0.113.1/24'],
+      ['br-wan', '198.51.100.1/24'],
+      ['docker0', '172.80.0.1/24'],
+      ['br-0123456789ab', '172.80.1.1/24'],
+    ])
+    assert.deepEqual(dockerNetworks(undefined, onHost), ['172.80.0.1/24', '172.80.1.1/24'])
   })
 
   it('logs a source once, and a flood at a limited rate', () => {
