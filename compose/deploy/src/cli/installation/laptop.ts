@@ -62,7 +62,11 @@ export interface ClusterOptions {
 export interface Release {
   installFiles(hosts: readonly Server[]): Promise<void>
   /** Replaces images that were built from other sources. With `fetchesUpdates`, also those that lack security updates. */
-  installImages(hosts: readonly Server[], names: readonly string[], options?: { fetchesUpdates: boolean }): Promise<void>
+  installImages(
+    hosts: readonly Server[],
+    names: readonly string[],
+    options?: { fetchesUpdates: boolean },
+  ): Promise<void>
   /** Installs the files, pulls Traefik, and replaces the containers as soon as the cluster can spare the agent. Requires the images. */
   upgrade(host: Server): Promise<void>
 }
