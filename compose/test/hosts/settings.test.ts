@@ -125,6 +125,13 @@ describe("the hosts' settings", () => {
       assert.deepEqual(bench.quorumLosses, [])
     })
 
+    it('lose the address of a single host that is replaced', async () => {
+      await bench.expectHosts('init --yes root@host1')
+      bench.server('host1').settings.COMPOSE_FILE = 'compose.yml'
+      await bench.expectHosts('host replace --yes host1 root@host2')
+      assert.equal(bench.server('host2').settings.ALLOW_FROM, '203.0.113.2')
+    })
+
     it('are not needed in an unsecured cluster of the previous release', async () => {
       await createUnsecuredCluster()
       installPreviousRelease()

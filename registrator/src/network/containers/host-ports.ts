@@ -1,6 +1,6 @@
 /** The ports of this host at which containers offer a service, from Docker's lists. Pure. */
-import { isIPv4 } from 'node:net'
 import { isLoopback } from 'registry/ip'
+import { parseSubnet } from '../../subnet.ts'
 import { bridgeOf, type ListedNetwork } from './local-containers.ts'
 
 export interface HostPorts {
@@ -41,7 +41,7 @@ function portsOf({ Labels, HostConfig, Ports }: ListedPorts): PortRange[] {
       return { address: undefined, protocol: kind === 'udp' ? 'udp' : 'tcp', first: port, last: port }
     })
   return (Ports ?? []).flatMap(({ IP = '', PublicPort, Type }) =>
-    PublicPort && isIPv4(IP) && !isLoopback(IP) && ['tcp', 'udp'].includes(Type)
+    PublicPort && parseSubnet(IP) && !isLoopback(IP) && ['tcp', 'udp'].includes(Type)
       ? { address: IP === '0.0.0.0' ? undefined : IP, protocol: Type, first: PublicPort, last: PublicPort }
       : [],
   )

@@ -26,9 +26,11 @@ export async function changeAllowedSources(member: Server, change: SourceChange)
   await refresh(member)
 }
 
-/** Otherwise the host, and the next owner of its address, could still join. */
-export function exclusionPhase(address: string, staying: readonly Server[]): Phase[] {
-  const isOpen = staying.some(({ cluster, settings }) => cluster && !featuresOf(settings.COMPOSE_FILE).isSecure)
+/** Otherwise the host, and the next owner of its address, could still join. @param leaving may be the only member yet */
+export function exclusionPhase(address: string, staying: readonly Server[], leaving?: Server): Phase[] {
+  const isOpen = [staying, leaving ?? []]
+    .flat()
+    .some(({ cluster, settings }) => cluster && !featuresOf(settings.COMPOSE_FILE).isSecure)
   return phase(
     `Stop admitting ${address} on ${namesOf(staying)}, which restarts one agent at a time${staying.filter(votes).length < 3 ? ', and interrupts writes' : ''}`,
     async () => {

@@ -50,7 +50,7 @@ export function leavingPhases(
     phase(`Remove the address of ${name} from the settings of ${namesOf(staying)}`, async () => {
       for (const host of staying) await correctJoinAddresses(host, name)
     }),
-    exclusionPhase(address, staying),
+    exclusionPhase(address, staying, server),
   ].flat()
 }
 
