@@ -77,6 +77,11 @@ describe("the plugin's command line", () => {
     'connect a=-oProxyCommand=x',
     'host init',
     'host ls host1',
+    'access',
+    'access add bob',
+    'access add --read-only a/b',
+    'access revoke',
+    'access ls --format yaml',
   ]
   for (const line of wrongLines)
     it(`exits with status 2 for "${line}"`, () => {

@@ -130,6 +130,21 @@ the plugin's command line exits with status 2 for "host init":
 the plugin's command line exits with status 2 for "host ls host1":
   - |
     docker rollcall: host ls takes no arguments. See "docker rollcall --help"
+the plugin's command line exits with status 2 for "access":
+  - |
+    docker rollcall: access requires ls, add, revoke or rotate. See "docker rollcall --help"
+the plugin's command line exits with status 2 for "access add bob":
+  - |
+    docker rollcall: access add requires --read-only. To let a colleague deploy, grant SSH access to the hosts, and have the colleague run "docker rollcall connect". See "docker rollcall --help"
+the plugin's command line exits with status 2 for "access add --read-only a/b":
+  - |
+    docker rollcall: the name is "a/b"; expected up to 128 letters, digits and the characters _ . @ + -, starting with a letter or digit. See "docker rollcall --help"
+the plugin's command line exits with status 2 for "access revoke":
+  - |
+    docker rollcall: access revoke requires one name. See "docker rollcall --help"
+the plugin's command line exits with status 2 for "access ls --format yaml":
+  - |
+    docker rollcall: --format is "yaml"; expected table or json. See "docker rollcall --help"
 the plugin's command line says how to connect, without a stack trace:
   - |
     docker rollcall: not connected to a cluster. Run "docker rollcall connect USER@HOST" with any of its hosts
