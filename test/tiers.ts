@@ -137,6 +137,7 @@ export const testRows: readonly TestRow[] = [
     20,
   ],
   ['compose/test/slow/site-pairs', 'ci', 'deploy', 15],
+  ['compose/test/slow/people', 'ci', 'deploy', 60],
   ['registrator/test/{entry-hooks,names,traefik}', 'ci', 'registrator'],
   ['test/released/stored-data', 'ci', 'released', 120],
   ['test/packages/release', 'ci', 'packages'],

@@ -7,9 +7,9 @@ import type { AgentApi, TokenAccess } from '../../agent/agent-api.ts'
 import { AclNotFound, NoTokensYet, PermissionDenied } from '../../errors.ts'
 import type { Answer, ApiContext, EndpointCall, EndpointHandler } from '../endpoint.ts'
 import { inSlices } from '../json/list-response.ts'
+import { refuseReadOnlyColleague } from '../read-only-colleague.ts'
 import { RequestLimit } from '../request-limit.ts'
 import { accessOf } from '../request-token.ts'
-import { refuseReadOnlyColleague } from './read-only-colleague.ts'
 
 /** Data that is kept for as long as a token's rights stay the same. */
 interface TokenScope {

@@ -6,7 +6,7 @@ import type { Logins } from './logins.ts'
 import { readMembers } from './members.ts'
 import type { TokenIssuer } from './token-issuer.ts'
 
-export interface ColleagueRoute {
+interface ColleagueRoute {
   /** The address that the agent advertises, and that its certificate therefore names. */
   address: string
   port: string
