@@ -19,6 +19,7 @@ describe('scripts/join.sh and security', () => {
     ['secures a new cluster after an interrupted run', { file: settings, answers: hasUnusedVolume }, secured],
     ['leaves a new cluster unsecured with --insecure', { words: '--insecure' }, undefined],
     ['leaves an existing cluster unsecured', { file: settings, answers: hasVolume }, undefined],
+    ['leaves a cluster unsecured whose data is in no volume', { file: settings, answers: '"ps -aq"*) echo c1 ;;' }, undefined],
     ['joins an unsecured cluster without an option', { words: '10.0.78.9' }, undefined],
     ['joins a secured cluster with only the token', { words: '10.0.78.9 server.SECRET.FINGERPRINT' }, secured],
     ['keeps a secured cluster secured with --insecure', { words: '--insecure', ...securedMember() }, secured],
@@ -34,6 +35,13 @@ describe('scripts/join.sh and security', () => {
   function securedMember(): JoinOptions {
     return { file: `${settings}COMPOSE_FILE=${secured}\n`, answers: '"run "*"cd /data"*) echo protected ;;' }
   }
+
+  it('does not secure an existing cluster whose data appears only with the container', () => {
+    const { code, errors, values } = host.run({ file: settings, answers: '"run "*"cd /data"*) echo open ;;' })
+    assert.equal(code, 1, errors)
+    assert.equal(values.COMPOSE_FILE, undefined)
+    assertMentions(errors, 'existing', '--secure')
+  })
 
   it('says how to join a secured cluster, before it writes a file', () => {
     const { code, errors, file } = host.run({ words: '10.0.78.9', answers: probeFinds('admission', 'needs-token') })

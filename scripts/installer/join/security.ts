@@ -67,6 +67,11 @@ export async function startSecuredAgent(
   if (!host.agent && (await host.up('--no-start', 'registry')) !== undefined)
     fail('could not create the agent container; see the error above')
   const state = dataState(plan.host)
+  // Data outside the volume is visible only now that the container exists.
+  if (state === 'open' && plan.isAgentNew && !plan.joinIp)
+    fail(
+      'this host has the data of an existing unsecured cluster, so no cluster was created. Run this script again to start that cluster, and add --secure to secure it',
+    )
   let token: ManagementToken | undefined
   if (state === 'new') {
     if (!options.secure && !plan.joinIp)

@@ -31,15 +31,20 @@ export async function describeHost(request: JoinRequest): Promise<HostDescriptio
   const projectsWithData = host.projectsWithData()
   chooseProject(host, projectsWithData)
   chooseAgentNetwork(host, profiles)
-  const hasData = projectsWithData.length > 0
-  return { ...addresses, socket, profiles, servers, hasData, isAgentNew: !hasData || isVolumeUnused(host) }
+  return { ...addresses, socket, profiles, servers, hasData: projectsWithData.length > 0, isAgentNew: isAgentNew(host) }
 }
 
-/** An agent writes node.json at its first start. A volume that cannot be read counts as used. */
-const isVolumeUnused = ({ project }: Installation): boolean =>
-  hasImage('rollcall/registry') &&
-  docker`run --rm --network none -v ${project}_registry-data:/data:ro --entrypoint sh rollcall/registry
-    -c 'cd /data && [ ! -e node.json ] && [ ! -e raft ] && echo unused'`.text() === 'unused'
+/** An agent writes node.json at its first start. Data that cannot be read counts as used. */
+function isAgentNew({ agent, project }: Installation): boolean {
+  const [volume] = docker`volume ls -q --filter label=com.docker.compose.project=${project}
+    --filter label=com.docker.compose.volume=registry-data`.lines()
+  if (!agent && !volume) return true
+  // An override file may keep the data outside the volume.
+  const data = agent ? ['--volumes-from', agent] : ['-v', `${volume}:/data`]
+  const check = docker`run --rm --network none ${data} --entrypoint sh rollcall/registry
+    -c 'cd /data && [ ! -e node.json ] && [ ! -e raft ] && echo unused'`
+  return hasImage('rollcall/registry') && check.text() === 'unused'
+}
 
 async function chooseAllAddresses(request: JoinRequest): Promise<Pick<HostDescription, keyof Addresses | 'tunnel'>> {
   const { host, options } = request
