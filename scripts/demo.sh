@@ -129,7 +129,7 @@ explain_report() { note 'An "element" is one instance of the application. Each a
 last_step() {
   local server
   step 'The web UI'
-  until_so 20 'the four instances in the web UI' env "SIGN_IN_TOKEN=${2:-}" node "$root/scripts/demo/page-check.ts" "http://$1"
+  SIGN_IN_TOKEN=${2:-} until_so 20 'the four instances in the web UI' node "$root/scripts/demo/page-check.ts" "http://$1"
   if [[ $once == yes ]]; then
     say 'The web UI shows all four instances. To keep the demo running and open it in your browser, omit --once.'
     exit 0

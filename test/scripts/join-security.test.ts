@@ -19,7 +19,6 @@ describe('scripts/join.sh and security', () => {
     ['secures a new cluster after an interrupted run', { file: settings, answers: hasUnusedVolume }, secured],
     ['leaves a new cluster unsecured with --insecure', { words: '--insecure' }, undefined],
     ['leaves an existing cluster unsecured', { file: settings, answers: hasVolume }, undefined],
-    ['leaves a cluster unsecured whose data is in no volume', { file: settings, answers: '"ps -aq"*) echo c1 ;;' }, undefined],
     ['joins an unsecured cluster without an option', { words: '10.0.78.9' }, undefined],
     ['joins a secured cluster with only the token', { words: '10.0.78.9 server.SECRET.FINGERPRINT' }, secured],
     ['keeps a secured cluster secured with --insecure', { words: '--insecure', ...securedMember() }, secured],
@@ -35,6 +34,14 @@ describe('scripts/join.sh and security', () => {
   function securedMember(): JoinOptions {
     return { file: `${settings}COMPOSE_FILE=${secured}\n`, answers: '"run "*"cd /data"*) echo protected ;;' }
   }
+
+  it('plans to secure only a new cluster, also if the data of an agent is in no volume', () => {
+    const planWith = (answers: string) => host.run({ file: settings, words: '--dry-run', answers }).output
+    assertMentions(planWith(''), 'secured cluster')
+    const existing = planWith('"ps -aq"*) echo c1 ;;')
+    assertMentions(existing, "Start Rollcall's containers")
+    assert.doesNotMatch(existing, /secured cluster/)
+  })
 
   it('does not secure an existing cluster whose data appears only with the container', () => {
     const { code, errors, values } = host.run({ file: settings, answers: '"run "*"cd /data"*) echo open ;;' })
