@@ -49,7 +49,7 @@ export const testRows: readonly TestRow[] = [
   ['compose/test/backup-months', 'ci', 'deploy', 90],
   ['compose/test/job-sequences', 'ci', 'deploy', 90],
   ['compose/test/host-sequences', 'ci', 'install', 40],
-  ['compose/test/hosts/settings', 'ci', 'install', 15],
+  ['compose/test/hosts/{rotation,settings}', 'ci', 'install', 15],
   ['compose/test/balance/*', 'ci', 'deploy', 60],
   ['compose/test/shared-{data,failover}', 'ci', 'deploy', 20],
   ['compose/test/marked-{moves,restores}', 'ci', 'deploy', 15],
