@@ -42,7 +42,12 @@ const tokenFile = '/data/security/tokens/agent'
 /** A session holds this key while a host is upgraded or rebooted. The session expires if the script is killed. */
 const lockPath = '/v1/kv/rollcall/upgrade'
 /** The key's value is the host's name alone. The key's flags tell the purpose. */
-const lockFlags: Record<LockPurpose, number> = { upgrade: 0, reboot: 1 }
+const lockFlags: Record<LockPurpose, number> = { upgrade: 0, reboot: 1, removal: 2 }
+export const lockActivities: Record<LockPurpose, string> = {
+  upgrade: 'upgraded',
+  reboot: 'rebooted',
+  removal: 'removed',
+}
 
 const refusal = (obstacle: string): Refusal => ({ ok: false, obstacle })
 const quorumChange = (effect: string): QuorumChange => ({ ok: true, effect })
@@ -357,9 +362,10 @@ async function checkTurn(host: string, purpose: LockPurpose): Promise<Verdict> {
   const lock = (await send<Api.KvPairShape[]>('GET', lockPath)).body?.[0]
   if (!lock?.Session) return { ok: true }
   const holder = Buffer.from(lock.Value ?? '', 'base64').toString()
-  const holderPurpose: LockPurpose = Number(lock.Flags) === lockFlags.reboot ? 'reboot' : 'upgrade'
+  const holderPurpose =
+    (['reboot', 'removal'] as const).find((each) => lockFlags[each] === Number(lock.Flags)) ?? 'upgrade'
   if (holder !== host || holderPurpose !== purpose)
-    return refusal(`${holder} is being ${holderPurpose === 'reboot' ? 'rebooted' : 'upgraded'}`)
+    return refusal(`${holder} is being ${lockActivities[holderPurpose]}`)
   await send('PUT', `/v1/session/destroy/${lock.Session}`)
   return refusal(`the lock of an interrupted ${purpose} is being released`)
 }

@@ -3,7 +3,7 @@
  * pure functions of scripts/host/cluster.ts.
  */
 import type { AnswerTo, ArgumentsOf, LockPurpose, Question, Questions } from 'rollcall-installer/lib/questions'
-import { canSpare, quorumAfterRemoval, turnWithoutLock } from '../../../scripts/host/cluster.ts'
+import { canSpare, lockActivities, quorumAfterRemoval, turnWithoutLock } from '../../../scripts/host/cluster.ts'
 import { SecretsDouble } from './secrets-double.ts'
 
 export interface Member {
@@ -155,7 +155,7 @@ export class MembershipDouble {
     else if (holder)
       return {
         state: 'blocked',
-        obstacle: `${holder.host} is being ${holder.purpose === 'reboot' ? 'rebooted' : 'upgraded'}`,
+        obstacle: `${holder.host} is being ${lockActivities[holder.purpose]}`,
       }
     return { state: 'needs-lock' }
   }

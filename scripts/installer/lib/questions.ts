@@ -129,7 +129,7 @@ export type Votes = { ok: true; voters: number } | { ok: false; obstacles: strin
 /** `answers`: HTTP and DNS work. `votes`: the leader also reports the host as a healthy voter or non-voting server. */
 export type HealthGoal = 'answers' | 'votes'
 
-export type LockPurpose = 'upgrade' | 'reboot'
+export type LockPurpose = 'upgrade' | 'reboot' | 'removal'
 export type LockExemption = 'no-cluster' | 'no-vote' | 'too-few' | 'too-few-voters'
 export type Turn =
   { state: 'needs-lock' } | { state: 'needs-no-lock'; reason: LockExemption } | { state: 'blocked'; obstacle: string }

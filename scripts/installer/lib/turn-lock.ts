@@ -1,4 +1,4 @@
-/** The lock that lets only one server of a cluster be upgraded or rebooted at a time. The lock expires if its holder is killed. */
+/** The lock that lets only one server of a cluster be upgraded, rebooted or removed at a time. The lock expires if its holder is killed. */
 import type { Ask, LockPurpose } from './questions.ts'
 
 export interface LockRequest {

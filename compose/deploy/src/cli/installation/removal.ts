@@ -2,15 +2,19 @@
 import { printError } from 'registrator/print'
 import { Failure, fail } from 'rollcall-installer/lib/errors'
 import { type Phase, phase } from 'rollcall-installer/lib/phases'
+import { TurnLock } from 'rollcall-installer/lib/turn-lock'
 import { unmarkHost } from '../../store/host-records.ts'
 import { memberAddress } from './address-choices.ts'
 import { exclusionPhase } from './allowed-sources.ts'
-import { saveHostList } from './connected-cluster.ts'
+import { awaitNoObstacle, saveHostList } from './connected-cluster.ts'
 import type { Departure } from './departure.ts'
 import { namesOf, type Server } from './host-machine.ts'
 import type { HostOptions } from './host-options.ts'
 import type { Laptop } from './laptop.ts'
 import { refresh } from './servers.ts'
+
+/** The lock also ends when the host has left. */
+const lockSeconds = 120
 
 /** @param staying the members when these phases run */
 export function leavingPhases(
@@ -25,9 +29,21 @@ export function leavingPhases(
     ? staying.filter(({ firewall, settings }) => firewall && settings.NETWORK_TUNNEL !== 'yes')
     : []
   const uninstall = async (host: Server): Promise<void> => {
-    if (!remnant) await requireSafeRemoval(host)
-    const keptSettings = await laptop.deleteBackupSettings(host, staying)
-    await host.machine.leave({ deletesData: flags.has('purge') })
+    const lock = new TurnLock((question, args) => host.machine.ask(question, args), {
+      host: name,
+      purpose: 'removal',
+      seconds: lockSeconds,
+    })
+    let keptSettings: string[]
+    try {
+      if (!remnant) await takeTurn(laptop, host, lock)
+      keptSettings = await laptop.deleteBackupSettings(host, staying)
+      if (!remnant) await requireSafeRemoval(host)
+      await host.machine.leave({ deletesData: flags.has('purge') })
+    } finally {
+      const [member = host] = staying
+      await lock.release((question, args) => member.machine.ask(question, args))
+    }
     for (const path of [...keptSettings, ...(await laptop.deleteKeptSecrets(host, staying))])
       printError(
         `Warning: ${name} keeps the secrets in ${path}, which may be the only copy. Save that file, and delete it there.`,
@@ -60,6 +76,17 @@ export const disconnectionPhase = (laptop: Laptop, { name }: Departure): Phase[]
     await laptop.withCluster(({ registry }) => unmarkHost(registry, name, 'drained'))
     await saveHostList(laptop, [], name)
   })
+
+/** An upgrade or a reboot that is under way has counted on this host's vote. */
+async function takeTurn({ clock }: Laptop, host: Server, lock: TurnLock): Promise<void> {
+  await requireSafeRemoval(host)
+  const obstacle = await awaitNoObstacle(clock, 300, async () =>
+    (await lock.acquire())
+      ? undefined
+      : `${host.name} was not removed, because another host is being upgraded, rebooted or removed`,
+  )
+  if (obstacle) fail(obstacle)
+}
 
 /** The quorum comes last, because another host may fail at any moment. */
 async function requireSafeRemoval({ machine, name }: Server): Promise<void> {
