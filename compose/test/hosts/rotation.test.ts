@@ -40,6 +40,12 @@ describe('access rotate', () => {
     assert.equal(secrets.isValid(colleague.SecretID), true)
   })
 
+  it('deletes the copy of the former management token, which later commands would use', async () => {
+    bench.server('host2').unshownToken = managementToken
+    await rotate()
+    assert.equal(bench.server('host2').unshownToken, '')
+  })
+
   it('changes nothing in a dry run, without consent, or with another token', async () => {
     await bench.expectHosts('access rotate --dry-run')
     assertMentions(await bench.expectHosts('access rotate', 1), '--yes')

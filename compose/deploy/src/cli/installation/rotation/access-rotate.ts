@@ -43,14 +43,15 @@ export async function rotateSecrets(laptop: Laptop, options: HostOptions, givenT
   const found = await withCluster(readRotation)
   const isRetiring = found.Phase === 'retiring'
   let number = found.Number
+  let members: Server[] = []
   const replacing = [
     phase('Give all agents a new certificate authority, a new gossip key and new tokens', async () => {
       number = (await withRegistry(({ security }) => security.rotate())).Number
       await withCluster((cluster) => awaitPhase(cluster, 'switched'))
     }),
     phase("Give Rollcall's programs on each host their new tokens", async () => {
-      for (const { machine } of await withCluster((cluster) => examineMembers(laptop, cluster, () => true)))
-        await machine.join({ kind: 'complete', isSecure: true })
+      members = await withCluster((cluster) => examineMembers(laptop, cluster, () => true))
+      for (const { machine } of members) await machine.join({ kind: 'complete', isSecure: true })
     }),
     phase('Replace the keys of the mirrors and of the receivers of backups', async () => {
       const { pending } = await withCluster((cluster) => rotateRecoveryKeys(cluster, number))
@@ -59,6 +60,7 @@ export async function rotateSecrets(laptop: Laptop, options: HostOptions, givenT
     }),
     phase("Show a new management token, and then revoke the former token and all laptops' tokens", async () => {
       token = await withRegistry((registry) => newManagementToken(registry, number, options.flags.has('yes')))
+      for (const { machine } of members) await machine.deleteUnshownToken()
       await withRegistry(async (registry) => {
         await deleteFormerManagementTokens(registry, number)
         await renewLaptopTokens(registry)
