@@ -6,6 +6,7 @@ import { timeText } from 'rollcall-core/model/backups/backup-order'
 import { assertMentions } from '../../test/mentions.ts'
 import { matchSnapshot } from '../../test/snapshot.ts'
 import { status } from '../deploy/src/cli/commands/status.ts'
+import { rotateRecoveryKeys } from '../deploy/src/operations/access/recovery-keys.ts'
 import { target } from './project-bench.ts'
 import { site, UnitBench } from './unit-bench.ts'
 
@@ -174,6 +175,17 @@ describe('the replacement of the backup password', function () {
     assert.doesNotMatch(await statusText(), /password/)
   })
 
+  it('asks for another replacement if the secrets were rotated since the password was chosen', async () => {
+    await deploy()
+    bench.cutPower('host2')
+    await bench.expect(replace, 1)
+    await bench.boot('host2')
+    await bench.runCommand((_cluster, _args, resources) => rotateRecoveryKeys(resources!, 1).then(() => 0), [])
+    assertMentions(await bench.expect(replace, 1), 'access rotate')
+    await bench.expect(replace)
+    assert.notEqual(settingsOn('host1').password, shown[0])
+  })
+
   it('lets a receiver copy a repository that the command has not reached', async () => {
     await deploy()
     bench.intercept((request) => (request === 'HELPER reencrypt' ? 'refused' : undefined))
@@ -215,6 +227,7 @@ describe('the replacement of the backup password', function () {
     await deploy()
     bench.restic.intercept = (call) => call.includes('password-2') && Promise.reject(new Error('access denied'))
     assertMentions(await bench.expect(replace, 1), target, 'access denied')
+    assertMentions(await statusText(), 'may still use the earlier backup password')
     await backUp('meanwhile')
     assert.equal(countIn(directoryAt(target)), 2)
     bench.restic.intercept = () => undefined

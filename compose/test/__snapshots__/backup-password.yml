@@ -2,7 +2,7 @@ the replacement of the backup password puts new backups only into repositories w
   - |-
     The hosts will copy their backups into repositories with the new password.
     All data will be uploaded again to new repositories at s3:s3.invalid/backups.
-    Save the new backup password outside the cluster. After the loss of all hosts, no new backup can be read without it:
+    Save the new backup password outside the cluster, and keep the present password too. After the loss of all hosts, no new backup can be read without the new password:
     The backups of shop.db on host2 now have the new password.
     Backing up db
     Backed up db to host2 and s3:s3.invalid/backups/password-2 at TIME: 4 kB, with a pause of PAUSE.

@@ -170,7 +170,8 @@ export class MachineDouble implements HostMachine {
       const member = this.#requireLeader(`remove ${name}`, token).members.get(name)
       if (member?.isAlive() !== false) fail(`could not remove ${name} on ${this.label}: the host runs, or is unknown`)
       await this.#bench.removeMember(name)
-      this.#bench.membership.secrets.lostHosts.add(name)
+      const { secrets } = this.#bench.membership
+      secrets.lostHosts.set(name, secrets.number)
     })
   }
 

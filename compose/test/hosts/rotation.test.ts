@@ -54,12 +54,36 @@ describe('access rotate', () => {
     assert.equal(bench.membership.secrets.number, 0)
   })
 
-  it('keeps the old secrets while a host is down, and continues after its removal', async () => {
+  it('does not begin while a host is down, but after its removal', async () => {
     bench.cutPower('host1')
     assertMentions(await rotate(1), 'host1 is unreachable', 'docker rollcall host remove host1')
-    assert.deepEqual(bench.membership.secrets.managementTokens, [managementToken])
+    assert.equal(bench.membership.secrets.number, 0)
     assertMentions(await bench.expectHosts('host remove --yes host1'), 'docker rollcall access rotate')
     assertRotated(shownToken(await rotate()))
+  })
+
+  it('waits for a host that fails meanwhile, and asks for another rotation after its removal', async () => {
+    const { secrets } = bench.membership
+    const laptop = bench.newLaptop()
+    laptop.beforeRequest = () => {
+      if (secrets.phase === 'trusting' && bench.isAlive('host1')) bench.cutPower('host1')
+    }
+    assertMentions((await bench.operate('access rotate --yes', laptop)).output, 'docker rollcall host remove host1')
+    assert.deepEqual(secrets.managementTokens, [managementToken])
+    await bench.expectHosts('host remove --yes host1')
+    const output = await rotate(1)
+    assertMentions(output, 'host1 was removed during the rotation')
+    process.env.CONSUL_HTTP_TOKEN = shownToken(output)
+    assertRotated(shownToken(await rotate()))
+  })
+
+  it('replaces a management token that a snapshot has brought from the rotation of another cluster', async () => {
+    const restored = shownToken(await rotate())
+    process.env.CONSUL_HTTP_TOKEN = restored
+    bench.membership.secrets.number = 0
+    const token = shownToken(await rotate())
+    assert.notEqual(token, restored)
+    assertRotated(token)
   })
 
   it('is not advised after the removal of a running host', async () => {

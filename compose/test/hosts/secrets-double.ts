@@ -26,7 +26,8 @@ export class SecretsDouble {
   tokens: Token[] = []
   phase: RotationPhase = 'idle'
   number = 0
-  readonly lostHosts = new Set<string>()
+  /** The number of the latest rotation when each host was removed. */
+  readonly lostHosts = new Map<string, number>()
   /** The hosts whose programs still had retired tokens. */
   readonly lockedOut: string[] = []
   /** The rotation from which the agents' present tokens are. */
@@ -34,6 +35,7 @@ export class SecretsDouble {
   /** The same for the programs of each host. */
   readonly #programs = new Map<string, number>()
   #tokenCount = 0
+  #switchedAt = 0
   readonly #membership: Pick<MembershipDouble, 'members' | 'hasQuorum'>
 
   constructor(membership: Pick<MembershipDouble, 'members' | 'hasQuorum'>) {
@@ -72,9 +74,10 @@ export class SecretsDouble {
     const next = nextPhases[this.phase]
     if (next === undefined || !this.#membership.hasQuorum || this.#status().Waiting.length > 0) return
     this.phase = next
+    if (next === 'switching') this.#switchedAt += 1000
     if (next === 'switched') this.#generation = this.number
     if (next !== 'idle') return
-    this.lostHosts.clear()
+    for (const [name, number] of this.lostHosts) if (number < this.number) this.lostHosts.delete(name)
     this.lockedOut.push(...this.#membership.members.keys().filter((name) => this.#programs.get(name) !== this.number))
   }
 
@@ -130,9 +133,10 @@ export class SecretsDouble {
       this.phase in nextPhases ? [...this.#membership.members.values()].filter((each) => !each.isAlive()) : []
     return {
       Number: this.number,
+      SwitchedAt: this.#switchedAt,
       Phase: this.phase,
       Waiting: down.map(({ name }) => ({ Node: name, Reason: 'is unreachable' })),
-      LostHosts: [...this.lostHosts],
+      LostHosts: [...this.lostHosts.keys()],
     }
   }
 }

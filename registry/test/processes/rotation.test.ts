@@ -60,7 +60,7 @@ describe('a rotation in a cluster whose hosts all run', () => {
     await assert.rejects(cluster.ask(one, 'PUT', retirePath), /no rotation has begun/)
     await assert.rejects(two.http('PUT', `${rotationPath}?token=${hostToken(two, 'agent')}`), /403/)
     const status = await client.json(`${rotationPath}?token=${hostToken(client, 'distributed_client')}`)
-    assert.deepEqual(status, { Number: 0, Phase: 'idle', Waiting: [], LostHosts: [] })
+    assert.deepEqual(status, { Number: 0, SwitchedAt: 0, Phase: 'idle', Waiting: [], LostHosts: [] })
   })
 
   it('replaces every secret twice, while no request fails and a lock holds', async function () {
@@ -89,8 +89,11 @@ describe('a rotation in a cluster whose hosts all run', () => {
       assert.equal(new Set(hosts.flatMap(authoritiesOf)).size, 1)
       assert.notDeepEqual(authoritiesOf(one), old.authorities)
     }
+    const startedAt = Date.now()
     assert.deepEqual(await failuresDuring(() => rotate().then(rotate)), [])
-    assert.deepEqual(await cluster.ask(one, 'PUT', retirePath), {
+    const { SwitchedAt, ...status } = await cluster.ask<{ SwitchedAt: number }>(one, 'PUT', retirePath)
+    assert.ok(SwitchedAt > startedAt)
+    assert.deepEqual(status, {
       Number: 2,
       Phase: 'idle',
       Waiting: [],

@@ -23,10 +23,11 @@ access rotate revokes the laptops' tokens, and lists the tokens that stay:
     Replaced the secrets that Rollcall has made.
 
     On every other laptop, run "docker rollcall connect".
-    Replace these secrets yourself, because every host could read them too:
+    Replace these secrets yourself, because a host or its administrator could read them too:
       - Your own tokens: "Prometheus". Use "registry acl token" on a host.
       - The read-only tokens of bob: run "docker rollcall access revoke NAME", and add the colleague again.
       - Your copies of the CA's certificate, with which clients verify port 8501.
       - The keys of S3 and other backup targets: add each target again with new credentials.
       - The backup password: run "docker rollcall backup password --replace".
       - Your applications' secrets, your providers' API tokens, and the URLs for alerts.
+      - After a person has left, Traefik's token, which reads the catalog. That restarts Traefik; see docs/guides/team.md.

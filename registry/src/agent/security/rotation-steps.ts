@@ -75,6 +75,7 @@ export function rotationStatus(security: ClusterSecurity | undefined, members: r
   const { rotation, lostServers = [] } = security ?? {}
   return {
     Number: rotation?.number ?? 0,
+    SwitchedAt: rotation?.tokensSince ?? 0,
     Phase: rotation?.phase ?? 'idle',
     Waiting: rotation === undefined ? [] : awaitedHosts(rotation, members),
     LostHosts: lostServers.map(({ name }) => name),

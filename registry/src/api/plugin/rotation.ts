@@ -11,6 +11,8 @@ export type RotationPhase = 'idle' | 'trusting' | 'switching' | 'switched' | 're
 export interface RotationStatus {
   /** How many rotations have begun so far. */
   Number: number
+  /** When the latest rotation began `switching`, in milliseconds since 1970, or 0. A new cluster that restores a snapshot repeats the numbers, but not this time. */
+  SwitchedAt: number
   Phase: RotationPhase
   /** The members that have not completed the phase. `Reason` continues a sentence that begins with the member's name. */
   Waiting: { Node: string; Reason: string }[]

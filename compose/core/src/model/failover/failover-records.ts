@@ -34,7 +34,7 @@ export interface FailoverAssignment {
   images?: string | undefined
   /** As in `FailoverData`. */
   outdatedCounter?: number | undefined
-  /** The number of the last rotation that has replaced the hosts' plans, and with them the key for heartbeats and rounds. */
+  /** The time of the last rotation that has replaced the hosts' plans, and with them the key for heartbeats and rounds. */
   keyRotation?: number | undefined
 }
 

@@ -5,13 +5,13 @@ import { oneLine, withEscapedControls } from 'registry/one-line'
 import { isPersonName, type Person, personNameRule } from 'registry/people'
 import { during } from 'rollcall-core/engine/activities'
 import { PluginError, Refusal } from 'rollcall-core/model/errors'
-import { hostsAndWitnesses } from '../../engine/cluster.ts'
-import { isSupported, previousReleaseHosts } from '../../engine/supported-release.ts'
+import { isTooOld, previousRelease } from 'rollcall-installer/lib/upgrade-check'
 import { parseOperands, UsageError } from '../command-line.ts'
 import { table } from '../commands/tables.ts'
 import { colleagueRoute, colleagueText } from './colleague-steps.ts'
 import { ownerOfToken } from './deploy-token.ts'
 import type { Logins } from './logins.ts'
+import { readMembers } from './members.ts'
 import { type OpenedCluster, openCluster } from './open-cluster.ts'
 import { parseEngines, readSettings } from './settings.ts'
 import { findIssuer, type TokenIssuer } from './token-issuer.ts'
@@ -76,10 +76,10 @@ async function addColleague(
   issuer: TokenIssuer,
   name: string,
 ): Promise<string> {
-  const outdated = hostsAndWitnesses(cluster).flatMap((hosts) => [
-    ...previousReleaseHosts(hosts),
-    ...hosts.all.flatMap((host) => (isSupported(host) ? [] : host.name)),
-  ])
+  // Includes the members without Docker.
+  const outdated = (await readMembers(cluster.registry)).flatMap(({ name, release }) =>
+    release !== undefined && (release === previousRelease.version || isTooOld(release)) ? name : [],
+  )
   if (outdated.length > 0)
     throw new Refusal(
       `the agents of ${outdated.join(', ')} would show a read-only token the secrets in the labels of services; run "docker rollcall host upgrade" first`,

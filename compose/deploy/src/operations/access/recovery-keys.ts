@@ -21,7 +21,7 @@ interface PendingProject {
   reason: string
 }
 
-/** @param rotation the number of the running rotation @returns the projects that still have some of their former keys */
+/** @param rotation the time that identifies the running rotation @returns the projects that still have some of their former keys */
 export async function rotateRecoveryKeys(cluster: Resources, rotation: number): Promise<{ pending: PendingProject[] }> {
   const projects = [...(await cluster.records.projects())].filter(([, record]) => hostsWithPlans(record).length > 0)
   const pendingOf = (project: string, error: unknown): PendingProject => ({

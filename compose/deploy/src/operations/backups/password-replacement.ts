@@ -37,18 +37,19 @@ export async function requireRoomForCopies(recovery: RecoveryHosts): Promise<voi
 export async function switchPassword(resources: Resources, recovery: RecoveryHosts, password: string): Promise<void> {
   await changeSettings(resources, recovery, (settings) => {
     if (settings.password === password) return
+    if (settings.nextPassword === undefined) settings.passwordKeyVersion = settings.keyVersion
     settings.nextPassword ??= password
     if (settings.nextPassword !== password)
       throw new Refusal(
         'another command has begun to replace the password. Run the command again to see that password.',
       )
   })
+  await saveUnfinishedHosts(
+    resources,
+    resources.hosts.all.map(({ name }) => name),
+  )
   await changeSettings(resources, recovery, async (settings) => {
     if (settings.password !== password) await putInForce(recovery, settings, password)
-    await saveUnfinishedHosts(
-      resources,
-      resources.hosts.all.map(({ name }) => name),
-    )
   })
 }
 

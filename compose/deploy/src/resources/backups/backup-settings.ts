@@ -90,7 +90,6 @@ export async function replaceSettingsKeys(
   if (present === undefined) return undefined
   if ((await inRegistry(() => kv.text(rotationKey, { consistent: true }))) === `${rotation}`) return present.keyVersion
   const { keyVersion } = await changeSettings(cluster, recovery, (settings) => {
-    // Unlike the number of a rotation, the version does not repeat after the loss of the registry.
     settings.keyVersion = settings.version
     settings.historyKey = randomBytes(32).toString('hex')
   })

@@ -58,13 +58,13 @@ async function replacePassword(
       `the password cannot be replaced before the upgrade of ${listOf(outdated)}. Run "docker rollcall host upgrade".`,
     )
 
-  const password =
-    (await continuedPassword(resources, settings)) ??
-    (await confirmNewPassword(resources, recovery, settings, isConfirmed))
+  const continued = await continuedPassword(resources, settings)
+  const mayBeKnown = continued !== undefined && settings.passwordKeyVersion !== settings.keyVersion
+  const password = continued ?? (await confirmNewPassword(resources, recovery, settings, isConfirmed))
   await switchPassword(resources, recovery, password)
   const unfinished = await reencryptOnHosts(resources, recovery)
 
-  let status = Number(unfinished.length > 0)
+  let status = Number(unfinished.length > 0 || mayBeKnown)
   for (const [project, { backups }] of await records.projects()) {
     if (backups === undefined) continue
     status |= await backUpNow(resources, recovery, [project]).catch((error) => {
@@ -73,6 +73,10 @@ async function replacePassword(
     })
   }
   if (unfinished.length > 0) log(`Error: ${unfinishedReplacementText(unfinished)}`)
+  else if (mayBeKnown)
+    log(
+      'Error: this password was chosen before the last "docker rollcall access rotate", so a former host may have it. Run this command again for another password.',
+    )
   else print('The backup password is replaced.')
   if (settings.targets.length > 0)
     log(
@@ -107,7 +111,7 @@ async function confirmNewPassword(
   for (const { url } of targets) log(`All data will be uploaded again to new repositories at ${url}.`)
   const password = randomBytes(24).toString('hex')
   log(
-    'Save the new backup password outside the cluster. After the loss of all hosts, no new backup can be read without it:',
+    'Save the new backup password outside the cluster, and keep the present password too. After the loss of all hosts, no new backup can be read without the new password:',
   )
   process.stdout.write(`${password}\n`)
   await confirm('Have you saved the password, and do you want to replace the present password?', isConfirmed)

@@ -40,36 +40,41 @@ export async function rotateSecrets(laptop: Laptop, options: HostOptions, givenT
   const withCluster = <T>(work: (cluster: Resources) => Promise<T>): Promise<T> => laptop.withCluster(work, { token })
   const withRegistry = <T>(work: (registry: Client) => Promise<T>): Promise<T> =>
     withCluster(({ registry }) => inRegistry(() => work(registry)))
+  const examineAll = (): Promise<Server[]> => withCluster((cluster) => examineMembers(laptop, cluster, () => true))
   const found = await withCluster(readRotation)
   const isRetiring = found.Phase === 'retiring'
-  let number = found.Number
+  let status = found
   let members: Server[] = []
   const replacing = [
     phase('Give all agents a new certificate authority, a new gossip key and new tokens', async () => {
-      number = (await withRegistry(({ security }) => security.rotate())).Number
-      await withCluster((cluster) => awaitPhase(cluster, 'switched'))
+      // A host that is removed during a rotation may have the new secrets.
+      if (found.Phase === 'idle') await examineAll()
+      await withRegistry(({ security }) => security.rotate())
+      status = await withCluster((cluster) => awaitPhase(cluster, 'switched'))
     }),
     phase("Give Rollcall's programs on each host their new tokens", async () => {
-      members = await withCluster((cluster) => examineMembers(laptop, cluster, () => true))
+      members = await examineAll()
       for (const { machine } of members) await machine.join({ kind: 'complete', isSecure: true })
     }),
     phase('Replace the keys of the mirrors and of the receivers of backups', async () => {
-      const { pending } = await withCluster((cluster) => rotateRecoveryKeys(cluster, number))
+      const { pending } = await withCluster((cluster) => rotateRecoveryKeys(cluster, status.SwitchedAt))
       if (pending.length > 0)
         fail(pending.map(({ project, reason }) => `project ${project} keeps its keys: ${reason}`).join('\n'))
     }),
     phase("Show a new management token, and then revoke the former token and all laptops' tokens", async () => {
-      token = await withRegistry((registry) => newManagementToken(registry, number, options.flags.has('yes')))
+      token = await withRegistry((registry) =>
+        newManagementToken(registry, status.SwitchedAt, options.flags.has('yes')),
+      )
       for (const { machine } of members) await machine.deleteUnshownToken()
       await withRegistry(async (registry) => {
-        await deleteFormerManagementTokens(registry, number)
+        await deleteFormerManagementTokens(registry, status.SwitchedAt)
         await renewLaptopTokens(registry)
       })
     }),
   ]
   const retiring = phase('Retire the old certificate authority, gossip key and tokens', async () => {
     await withRegistry(({ security }) => security.retire())
-    await withCluster((cluster) => awaitPhase(cluster, 'idle'))
+    status = await withCluster((cluster) => awaitPhase(cluster, 'idle'))
     // Until now, a former token of a host could get the token of a laptop.
     await withRegistry(renewLaptopTokens)
   })
@@ -81,6 +86,11 @@ export async function rotateSecrets(laptop: Laptop, options: HostOptions, givenT
   const advice = (): string =>
     `Fix the cause, then run "docker rollcall access rotate" again${token === givenToken ? '' : ', with the new management token'}.`
   if (!(await reviewAndApply(options, [...(isRetiring ? [] : replacing), retiring].flat(), notes, advice))) return
+  const [lost] = status.LostHosts
+  if (lost !== undefined)
+    fail(
+      `${lost} was removed during the rotation, and may have the new secrets. Run "docker rollcall access rotate" again, with the new management token`,
+    )
   print(`\nReplaced the secrets that Rollcall has made.\n\n${await withRegistry(remainingSecrets)}`)
 }
 

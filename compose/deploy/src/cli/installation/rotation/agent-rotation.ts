@@ -18,7 +18,7 @@ export const readRotation = ({ registry }: Resources): Promise<RotationStatus> =
     }),
   )
 
-export async function awaitPhase(cluster: Resources, wanted: RotationPhase): Promise<void> {
+export async function awaitPhase(cluster: Resources, wanted: RotationPhase): Promise<RotationStatus> {
   const obstacle = await awaitNoObstacle(cluster.clock, timeoutSeconds, async () => {
     const { Phase, Waiting } = await readRotation(cluster)
     if (Phase === wanted) return undefined
@@ -28,4 +28,5 @@ export async function awaitPhase(cluster: Resources, wanted: RotationPhase): Pro
     return `${reasons}\nThe old secrets stay valid until every host has followed. If ${first.Node} is gone, run "docker rollcall host remove ${first.Node}".`
   })
   if (obstacle) fail(obstacle)
+  return readRotation(cluster)
 }

@@ -1,6 +1,7 @@
 /** The tokens that people hold. The client must have a management token. */
 import { print } from 'registrator/print'
 import type { Client } from 'registry/client'
+import type { Millis } from 'registry/model'
 import { personOf } from 'registry/people'
 import { listOf } from 'rollcall-core/model/lists'
 import { fail } from 'rollcall-installer/lib/errors'
@@ -11,14 +12,15 @@ import { confirm } from '../../confirmation.ts'
 type Token = Awaited<ReturnType<Client['acl']['token']['list']>>[number]
 
 const managementPolicy = 'global-management'
-const descriptionFor = (rotation: number): string => `Management token of rotation ${rotation}`
+const descriptionFor = (switchedAt: Millis): string =>
+  `Management token of the rotation at ${new Date(switchedAt).toISOString()}`
 
 const hasPolicy = ({ Policies }: Token, name: string): boolean => Policies?.some(({ Name }) => Name === name) === true
 
 /** The first two descriptions come from `registry secure init` and from `registry acl bootstrap`. */
 const isOwnManagementToken = (token: Token): boolean =>
   hasPolicy(token, managementPolicy) &&
-  /^(Initial Management Token|Bootstrap Token \(Global Management\)|Management token of rotation \d+)$/.test(
+  /^(Initial Management Token|Bootstrap Token \(Global Management\)|Management token of the rotation at \S+)$/.test(
     token.Description,
   )
 
@@ -29,8 +31,8 @@ function isHostToken(token: Token): boolean {
 }
 
 /** Shows the token before anything depends on the token. A repeated run shows the same token. @returns the secret */
-export async function newManagementToken({ acl }: Client, rotation: number, isConfirmed: boolean): Promise<string> {
-  const Description = descriptionFor(rotation)
+export async function newManagementToken({ acl }: Client, switchedAt: Millis, isConfirmed: boolean): Promise<string> {
+  const Description = descriptionFor(switchedAt)
   const existing = (await acl.token.list()).find(
     (each) => each.Description === Description && isOwnManagementToken(each),
   )
@@ -41,9 +43,9 @@ export async function newManagementToken({ acl }: Client, rotation: number, isCo
   return SecretID
 }
 
-export async function deleteFormerManagementTokens({ acl }: Client, rotation: number): Promise<void> {
+export async function deleteFormerManagementTokens({ acl }: Client, switchedAt: Millis): Promise<void> {
   for (const token of await acl.token.list())
-    if (isOwnManagementToken(token) && token.Description !== descriptionFor(rotation))
+    if (isOwnManagementToken(token) && token.Description !== descriptionFor(switchedAt))
       await acl.token.delete(token.AccessorID)
 }
 
@@ -79,10 +81,11 @@ export async function remainingSecrets({ acl }: Client): Promise<string> {
     'The keys of S3 and other backup targets: add each target again with new credentials.',
     'The backup password: run "docker rollcall backup password --replace".',
     "Your applications' secrets, your providers' API tokens, and the URLs for alerts.",
+    "After a person has left, Traefik's token, which reads the catalog. That restarts Traefik; see docs/guides/team.md.",
   ]
   return [
     'On every other laptop, run "docker rollcall connect".',
-    'Replace these secrets yourself, because every host could read them too:',
+    'Replace these secrets yourself, because a host or its administrator could read them too:',
     ...steps.flatMap((step) => (step ? `  - ${step}` : [])),
   ].join('\n')
 }
