@@ -582,6 +582,7 @@ export class Agent implements AgentApi {
     await Promise.all([this.#antiEntropy.leave(), this.#protection?.announceLeave()])
     if (isForGood) await this.#announceNetworkDeparture()
     if (isForGood) await this.#protection?.removeOwnTokens()
+    if (isForGood) await this.#pools.announceFinalLeave()
     await this.#server?.transferLeadership()
     await this.#pools.leave()
     await this.#server?.drainAndRemove()

@@ -125,7 +125,9 @@ describe('an agent that checks sources', () => {
     startFirst(two.address)
     startSecond()
     await leads(two)
-    await two.run([program, 'leave'])
+    await two.stop()
+    // As autopilot does with a server that has stopped.
+    await one.run([program, 'force-leave', 'two'])
     await until('one server', async () => (await readLocal<string[]>(one, '/v1/status/peers')).length === 1)
     await one.stop()
     // As after three days: only the remembered addresses still name the member.
@@ -135,8 +137,20 @@ describe('an agent that checks sources', () => {
     await leads(one)
     startSecond()
     await hasMembers(one, 'one', 'two')
-    await two.run([program, 'leave'])
+    await two.stop()
     await one.run([program, 'force-leave', '-prune', 'two'])
+    await until('a refusal', async () => (await two.request(leaderUrl(one))).status === 403)
+  })
+
+  it('forgets a running member that leaves for good', async () => {
+    one.startServer(['-bootstrap'], ofCompose(two.address))
+    two.startServer(['-read-replica', `-retry-join=${one.address}`])
+    await leads(two)
+    await one.stop()
+    one.startServer(['-bootstrap'], ofCompose())
+    await leads(one)
+    await hasMembers(one, 'one', 'two')
+    await two.run([program, 'leave'])
     await until('a refusal', async () => (await two.request(leaderUrl(one))).status === 403)
   })
 

@@ -54,6 +54,7 @@ const savedMembersMax = 64
 const savedHostsMax = 1_000
 /** The pause before members are saved, so that a hundred joins at once are one write to the disk. */
 const savePause: Millis = 5_000
+const finalLeaveTag = 'final_leave'
 /** How long a rejoin is retried. By then gossip has declared a dead member as failed, even with few to confirm it. */
 const rejoinPeriod: Millis = 120_000
 const rejoinInterval: Millis = 5_000
@@ -322,6 +323,20 @@ export class Pools {
     for (const { address } of this.others().slice(0, savedMembersMax)) this.lan.join(address).catch(() => {})
   }
 
+  /**
+   * Lets the members forget this agent's public address once the agent has left. The status cannot tell them, because an agent that only
+   * stops may count as left too. The leave would replace a broadcast of the tag, so each member gets the tag by a state exchange.
+   */
+  async announceFinalLeave(): Promise<void> {
+    const exchanges = [this.lan, this.wan].flatMap((pool) => {
+      if (pool === undefined || !isPublicAddress(pool.gossip.self.address.host)) return []
+      pool.setTag(finalLeaveTag, '1')
+      const others = pool.members().filter((member) => isLive(member) && member.name !== pool.gossip.self.name)
+      return others.map(({ address }) => pool.join(address))
+    })
+    await Promise.allSettled(exchanges)
+  }
+
   /** Leaves both pools and saves no more addresses. Resolves when the leave was broadcast. */
   async leave(): Promise<void> {
     this.#left = true
@@ -423,10 +438,11 @@ export class Pools {
   }
 
   /** Gossip forgets a member after three days. An agent that checks sources must still know the address when that member returns. */
-  #rememberAddress(pool: Pool, { name, address, tags }: Member): void {
+  #rememberAddress(pool: Pool, { name, address, tags, status }: Member): void {
     const { nodeFile } = this.#options
     if (this.#left || tags.id === nodeFile.id) return
-    const isKept = isPublicAddress(address.host) && !this[pool]?.gossip.isPruned(name)
+    const isGone = this[pool]?.gossip.isPruned(name) || (status === 'left' && finalLeaveTag in tags)
+    const isKept = isPublicAddress(address.host) && !isGone
     void nodeFile.savePublicAddress(`${pool}/${name}`, isKept ? address.host : undefined)
   }
 

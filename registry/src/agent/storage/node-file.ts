@@ -61,7 +61,7 @@ class OpenNodeFile {
   hosts: readonly KnownHost[]
   /** Servers of other datacenters. */
   wan: WanAddress[]
-  /** The public address of each member that was never pruned, however long the member has been away. */
+  /** The public address of each member that was not pruned and has not left for good, however long the member has been away. */
   publicAddresses: Readonly<Record<string, string>>
   /** The id was created at this start. */
   isNew: boolean

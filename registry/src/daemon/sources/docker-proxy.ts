@@ -24,13 +24,20 @@ export function dockerProxy(httpBind: string | undefined, advertise: string, gat
 }
 
 /**
+ * `scripts/installer/join/traefik-ports.ts` creates this network after the agent's start. An agent in a container network sees Traefik
+ * with the address of its own gateway.
+ */
+const traefikNetwork = '192.88.99.248/29'
+
+/**
  * The networks from which this host's containers connect. Docker's address pools may be outside the private ranges.
  * @param httpBind as for `dockerProxy`
  */
 export function dockerNetworks(httpBind: string | undefined, addresses: readonly HostAddress[]): string[] {
-  return addresses
+  const present = addresses
     .filter(({ interface: name }) => httpBind !== undefined || /^(docker0|br-[\da-f]{12})$/.test(name))
     .map(({ address, bits }) => `${address}/${bits}`)
+  return httpBind === undefined ? [...present, traefikNetwork] : present
 }
 
 function facesIpv6Internet(bind: string): boolean {

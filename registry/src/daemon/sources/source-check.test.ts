@@ -85,7 +85,7 @@ describe('the check of sources', () => {
       ['docker0', '172.80.0.1/24'],
       ['br-0123456789ab', '172.80.1.1/24'],
     ])
-    assert.deepEqual(dockerNetworks(undefined, onHost), ['172.80.0.1/24', '172.80.1.1/24'])
+    assert.deepEqual(dockerNetworks(undefined, onHost), ['172.80.0.1/24', '172.80.1.1/24', '192.88.99.248/29'])
   })
 
   it('logs a source once, and a flood at a limited rate', () => {
