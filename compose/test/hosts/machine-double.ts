@@ -179,7 +179,10 @@ export class MachineDouble implements HostMachine {
     return this.run(async () => {
       const { settings } = this.server
       const check = await checkJoinIp((question, args) => this.ask(question, args), settings, [removed])
-      if (check.state === 'outdated') settings.JOIN_IP = check.joinIp
+      if (check.state === 'outdated') {
+        settings.JOIN_IP = check.joinIp
+        this.server.hasFormerJoinIp = true
+      }
       return check
     })
   }
@@ -293,8 +296,9 @@ export class MachineDouble implements HostMachine {
     if (address) server.settings.PUBLIC_IP = address
     const hasChanged = (key: string): boolean => (server.settings[key] ?? '') !== (formerSettings[key] ?? '')
     if (address && !server.isAgentRunning) server.isAgentRunning = true
-    else if (server.agent !== server.images || ['ALLOW_FROM', 'PUBLIC_IP'].some(hasChanged))
+    else if (server.agent !== server.images || server.hasFormerJoinIp || ['ALLOW_FROM', 'PUBLIC_IP'].some(hasChanged))
       await this.#bench.upgrade(server, { transmit: () => this.#transmit() })
+    server.hasFormerJoinIp = false
     if (address) this.#bench.membership.members.get(server.name)!.address = address
     if (!this.#bench.membership.hasQuorum) fail(`scripts/join.sh failed on ${server.name}: no leader`)
     this.#bench.membership.secrets.giveTokens(server.name)

@@ -23,6 +23,8 @@ export class ServerDouble {
   /** The ports that the firewall opens to containers. */
   containerPorts: 'none' | 'fixed' | 'all' = 'none'
   deniesSignals = false
+  /** The running agent has a JOIN_IP that the settings no longer have. */
+  hasFormerJoinIp = false
   /** `ADDRESS PORT` for each port of the port test. */
   listening: string[] = []
 

@@ -18,6 +18,8 @@ describe("the hosts' settings", () => {
   const settingOn = (names: string[], key: string) => names.map((name) => bench.server(name).settings[key])
   const planIn = (output: string) => output.slice(output.indexOf('Plan:'), output.indexOf('[1/'))
 
+  const withFormerJoinIp = () => three.filter((name) => bench.server(name).hasFormerJoinIp)
+
   function useUfw(): void {
     for (const server of bench.servers.values()) server.provided.firewall = 'ufw'
   }
@@ -125,6 +127,14 @@ describe("the hosts' settings", () => {
       assert.deepEqual(bench.quorumLosses, [])
     })
 
+    it('lose a removed host that the agents admit only through JOIN_IP', async () => {
+      await createUnsecuredCluster()
+      await bench.expectHosts('host add --yes root@host4')
+      for (const server of bench.servers.values()) server.settings.ALLOW_FROM = office
+      await bench.expectHosts('host remove --yes host1')
+      assert.deepEqual([withFormerJoinIp(), bench.strangers(), bench.quorumLosses], [[], [], []])
+    })
+
     it('lose the address of a single host that is replaced', async () => {
       await bench.expectHosts('init --yes root@host1')
       bench.server('host1').settings.COMPOSE_FILE = 'compose.yml'
@@ -212,6 +222,18 @@ describe("the hosts' settings", () => {
       await createUnsecuredCluster()
       await bench.expectHosts('host add --yes root@host4')
       loseFormerAddress()
+      await setAddress()
+      for (const value of settingOn(['host2', 'host3', 'host4'], 'ALLOW_FROM'))
+        assert.equal(value, `203.0.113.2,203.0.113.3,203.0.113.4,${address}`)
+    })
+
+    it('replace an address that the host still has, in the lists and the agents of an unsecured cluster', async () => {
+      await createUnsecuredCluster()
+      await bench.expectHosts('host add --yes root@host4')
+      attach()
+      await setAddress()
+      assert.deepEqual(withFormerJoinIp(), [])
+      // A repeated command must not exclude the new address.
       await setAddress()
       for (const value of settingOn(['host2', 'host3', 'host4'], 'ALLOW_FROM'))
         assert.equal(value, `203.0.113.2,203.0.113.3,203.0.113.4,${address}`)

@@ -26,7 +26,11 @@ export async function changeAllowedSources(member: Server, change: SourceChange)
   await refresh(member)
 }
 
-/** Otherwise the host, and the next owner of its address, could still join. @param leaving may be the only member yet */
+/**
+ * Otherwise the host, and the next owner of its address, could still join. Must follow the correction of JOIN_IP: an agent admits the
+ * addresses that it was started with, and join.sh restarts each agent whose settings have changed since.
+ * @param leaving may be the only member yet
+ */
 export function exclusionPhase(address: string, staying: readonly Server[], leaving?: Server): Phase[] {
   const isOpen = [staying, leaving ?? []]
     .flat()
@@ -36,8 +40,7 @@ export function exclusionPhase(address: string, staying: readonly Server[], leav
     async () => {
       for (const member of staying) {
         await refresh(member)
-        if (sourcesIn(member.settings.ALLOW_FROM).includes(address))
-          await changeAllowedSources(member, { removed: address })
+        await changeAllowedSources(member, { removed: address })
       }
     },
     isOpen && isInternetAddress(address),

@@ -63,7 +63,6 @@ export async function setHostAddress(laptop: Laptop, options: HostOptions): Prom
       host.url !== known.url,
     ),
     addressPhase(change),
-    change.isCutOff ? exclusionPhase(change.former, [host, ...others]) : [],
     phase(
       `Remove the former address from the settings of ${namesOf(others)}`,
       async () => {
@@ -71,6 +70,7 @@ export async function setHostAddress(laptop: Laptop, options: HostOptions): Prom
       },
       others.length > 0 && !change.isInTunnel,
     ),
+    change.former === address ? [] : exclusionPhase(change.former, [host, ...others]),
   ]
   const restarting = [...(change.isCutOff ? [] : [host]), ...(needsAdmission(change) ? others : [])]
   if (!(await reviewAndApply(options, phases.flat(), [...restartWarnings(restarting, [host, ...others]), ...notes])))
