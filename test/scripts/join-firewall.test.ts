@@ -47,6 +47,13 @@ describe('scripts/join.sh behind a firewall', () => {
     assert.doesNotMatch(commands, /on \$each;/)
   })
 
+  it('advises ufw to open all ports to containers when the private network is removed', () => {
+    host.program('etc/ufw/ufw.conf', 'ENABLED=yes\n')
+    const file = `${settings}COMPOSE_FILE=compose.yml:network.yml\n`
+    const { output } = host.run({ file, words: '--insecure --no-network', launcher: launcher(iptables) })
+    assertMentions(output, 'ufw allow in on $each; done')
+  })
+
   it('advises firewalld without naming docker0, which Docker must be able to add to its own zone', () => {
     host.program('bin/systemctl', '#!/bin/sh\n[ "$*" = "is-active --quiet firewalld" ]')
     const commands = advice(

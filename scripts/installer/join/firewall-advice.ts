@@ -43,6 +43,13 @@ export function sayFirewallRules({ dnsBind, hasNetwork, networkPorts, file }: In
   }
 }
 
+/** The network process has opened the ports that containers publish, and the firewall's own rules may name only the fixed ports. */
+export function sayRulesWithoutNetwork(host: Installation): void {
+  if (!hasUfw() && !denyingChains().includes('ip filter INPUT')) return
+  say("warning: without the private network, the firewall may block containers from this host's published ports")
+  sayFirewallRules(host)
+}
+
 /** "FAMILY TABLE CHAIN" for each input chain of nftables that denies IPv4 traffic by default. */
 function denyingChains(): string[] {
   const { ok, text } = command`nft list ruleset`.run()

@@ -19,6 +19,7 @@ import { provideNeededImages, startProject, upgradeIfOutdated } from './containe
 import type { Decisions } from './decisions.ts'
 import { checkFloatingAddress } from './entry-point.ts'
 import type { EntryPlan } from './entry-settings.ts'
+import { sayRulesWithoutNetwork } from './firewall-advice.ts'
 import type { ManagementToken } from './management-token.ts'
 import { awaitMembership, type ClusterView, leaveOutdatedCluster } from './membership.ts'
 import { setUpOtherHost, testPortsOfAllHosts } from './other-hosts.ts'
@@ -62,7 +63,9 @@ export async function runPhases(decisions: Decisions, phase: RunPhase): Promise<
 /** @returns whether the catalog still has this host's entry */
 async function removeNetwork(host: Installation): Promise<boolean> {
   const { hasNetwork } = featuresOf(host.setting('COMPOSE_FILE'))
-  return (await endNetwork(host, isRunning(host.agent) ? 'running' : 'down', hasNetwork)) !== ''
+  const hasEntry = (await endNetwork(host, isRunning(host.agent) ? 'running' : 'down', hasNetwork)) !== ''
+  if (hasNetwork) sayRulesWithoutNetwork(host)
+  return hasEntry
 }
 
 async function withdrawNetworkEntry(host: Installation): Promise<void> {

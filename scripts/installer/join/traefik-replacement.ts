@@ -3,7 +3,8 @@
  * container is complete before the previous container stops, and the previous container stays until the new container has passed.
  */
 import { stripVTControlCharacters } from 'node:util'
-import { inspect, removeContainer } from '../host/engine.ts'
+import { askCluster } from '../host/agent.ts'
+import { inspect, inspectImage, removeContainer } from '../host/engine.ts'
 import {
   entryProgram,
   nextTraefikContainer,
@@ -28,6 +29,9 @@ export interface Replacement {
   agent: string
   floatingIp: string
 }
+
+export const versionLabel = '{{index .Config.Labels "org.opencontainers.image.version"}}'
+export const isPreviousRelease = (version: string): boolean => version.startsWith('0.9.')
 
 const stateOf = (container: string): string => inspect(container, '{{.State.Status}}')
 
@@ -57,11 +61,11 @@ export async function replaceTraefik(
     patiently('checking the sites', docker`run --rm ${sidecar} ${args}`.start())
   // If HTTPS begins or ends, or the authority changes, the sites are meant to respond differently.
   const comparesSites = wasRunning && certificateFileOf(traefikContainer) === certificateFile
-  const served = comparesSites ? await askSidecar('served-sites') : undefined
+  const served = comparesSites ? await listSites(host, () => askSidecar('served-sites')) : '[]'
 
   async function siteObstacle(): Promise<string> {
-    if (!served?.ok || served.text === '[]') return ''
-    const { ok, all } = await askSidecar('await-sites', served.text)
+    if (served === '[]') return ''
+    const { ok, all } = await askSidecar('await-sites', served)
     return ok ? '' : `does not serve the sites: ${lastLine(all)}`
   }
 
@@ -82,6 +86,24 @@ export async function replaceTraefik(
       `the new Traefik ${reason}. The previous Traefik is running again. Correct TRAEFIK_OPTIONS or TRAEFIK_IMAGE in compose/.env, then try again. If the sites are meant to end, run "docker stop ${traefikContainer}" first`,
     )
   })
+}
+
+/** @returns JSON. Fails rather than let a replacement pass unchecked, unless the cluster may need the replacement as a repair. */
+async function listSites(host: Installation, list: () => Promise<Outcome>): Promise<string> {
+  // That release's sidecar cannot list the sites.
+  if (isPreviousRelease(inspectImage('rollcall/registrator', versionLabel))) return '[]'
+  let listing = await list()
+  // The agent may just have been restarted.
+  for (const elapsed = stopwatch(); !listing.ok && elapsed() < 15; listing = await list()) await pause(1)
+  if (listing.ok) return listing.text
+  if ((await askCluster(host.container('registry'), 'has-leader', {})) === false) {
+    say('warning: the cluster has no leader, so the sites of the new Traefik are not checked')
+    return '[]'
+  }
+  removeContainer(nextTraefikContainer)
+  fail(
+    `Traefik was not replaced, because its sites could not be listed: ${lastLine(listing.all)}. Try again. To replace Traefik without a check of the sites, run "docker stop ${traefikContainer}" first`,
+  )
 }
 
 /** A killed run may have left a Traefik that nobody has checked, or none. */

@@ -2,7 +2,7 @@
  * Starts a Traefik for the containers of all hosts (docs/guides/traefik.md). Traefik is no service of the Compose project, because one
  * of those services creates the private network. In a secured cluster, Traefik has a read-only token that only this host's agent accepts.
  */
-import { hasImage, inspectImage } from '../host/engine.ts'
+import { hasImage, inspect, inspectImage } from '../host/engine.ts'
 import {
   changedSettings,
   companionContainer,
@@ -28,10 +28,17 @@ import { defaultTraefikImage } from '../remote/image-updates.ts'
 import { awaitHook, holdProviderAddress, saveEntryFiles, startCompanion, startFloatingAddress } from './entry-point.ts'
 import { type EntryPlan, hasOwnRoutes } from './entry-settings.ts'
 import { preparePublishing } from './traefik-ports.ts'
-import { awaitTraefik, replaceTraefik, undoInterruptedReplacement } from './traefik-replacement.ts'
+import {
+  awaitTraefik,
+  isPreviousRelease,
+  replaceTraefik,
+  undoInterruptedReplacement,
+  versionLabel,
+} from './traefik-replacement.ts'
 
-/** In the agent's container (`registry/src/agent/acl/proxy-token.ts`). */
-const tokenFile = '/data/security/tokens/proxy'
+/** The file's name in the agent's container and in Traefik's. Release 0.9.0 lacks `registry/src/agent/acl/proxy-token.ts`. */
+const tokenNameOf = (host: Installation): string =>
+  isPreviousRelease(inspect(host.container('registry'), versionLabel)) ? 'distributed_client' : 'proxy'
 
 export async function startTraefik(host: Installation, entry: EntryPlan): Promise<void> {
   saveEntryFiles(host, entry)
@@ -61,17 +68,18 @@ export async function startTraefik(host: Installation, entry: EntryPlan): Promis
   const flags = flagsOf(host, entry, agent, apiPath)
   const resolvers = [...new Set(flags.flatMap((flag) => /^--certificatesresolvers\.([^.]+)/i.exec(flag)?.[1] ?? []))]
   if (hasOwnRoutes(host)) startCompanion(host, entry, agent, { path: apiPath, resolvers })
-  else {
-    removeEntryPoint(host)
+  else
     say(
       'warning: TRAEFIK_OPTIONS uses the file provider, so Rollcall neither checks the sites nor relays challenges for other hosts',
     )
-  }
   const { prefix, networks } = preparePublishing()
   if (hasOwnRoutes(host)) networks.push(proxyNetwork)
   if (host.hasNetwork) networks.push('rollcall')
-  const args = command`${containerOptions(host, entry, prefix)} -e ENTRY_API_PATH=${apiPath} ${image} ${flags}`
-  await replaceIfChanged(host, entry, { image, agent, args, networks })
+  const tokenName = tokenNameOf(host)
+  const args = command`${containerOptions(host, entry, prefix, tokenName)} -e ENTRY_API_PATH=${apiPath} ${image} ${flags}`
+  await replaceIfChanged(host, entry, { image, agent, args, networks, tokenName })
+  // After a rollback, the previous Traefik needs its sidecar.
+  if (!hasOwnRoutes(host)) removeEntryPoint(host)
   startFloatingAddress(host, entry.floatingIp)
   if (entry.hook) await awaitHook(entry)
   sayKeptSecrets(host, entry)
@@ -99,7 +107,7 @@ export function stopTraefik(host: Installation): void {
 function secretApiPath(host: Installation, image: string): string {
   // The user has an API of their own, or lets Traefik skip some routers.
   const hasOtherUse = /--api\b|consulcatalog\.(constraints|prefix)/i.test(host.setting('TRAEFIK_OPTIONS'))
-  const version = inspectImage(image, '{{index .Config.Labels "org.opencontainers.image.version"}}')
+  const version = inspectImage(image, versionLabel)
   const lacksBasePath = /^v?(2|3\.[0-2])\./.test(version)
   if (!hasOwnRoutes(host) || hasOtherUse || lacksBasePath) return ''
   const networkId = docker`network inspect --format {{.Id}} ${proxyNetwork}`.must()
@@ -110,9 +118,10 @@ const containerOptions = (
   host: Installation,
   { email, acmeCaFile, dnsProvider, dnsCredentials }: EntryPlan,
   portPrefix: string,
+  tokenName: string,
 ): Command =>
   command`--restart unless-stopped -p ${portPrefix}80:80 -e SERVICE_IGNORE=1 --security-opt no-new-privileges:true --log-driver json-file --log-opt max-size=10m
-    ${when(host.isSecure, '-e', 'CONSUL_HTTP_TOKEN_FILE=/proxy')}
+    ${when(host.isSecure, '-e', `CONSUL_HTTP_TOKEN_FILE=/${tokenName}`)}
     ${when(email, command`-p ${portPrefix}443:443 -e ENTRY_WEBSECURE=yes -v ${host.project}_traefik-acme:/acme`, when(hasOwnRoutes(host) && !dnsProvider, '-e', 'ENTRY_HTTPS=yes'))}
     ${when(email && acmeCaFile, command`--security-opt label=disable -v ${acmeCaFile}:/acme-ca.pem:ro -e LEGO_CA_CERTIFICATES=/acme-ca.pem`)}
     ${when(dnsCredentials, '--env-file', entryPath(host, 'dnsCredentials'))}`
@@ -175,10 +184,12 @@ interface Settings {
   args: Command
   /** Besides Docker's default network. */
   networks: readonly string[]
+  tokenName: string
 }
 
 async function replaceIfChanged(host: Installation, entry: EntryPlan, settings: Settings): Promise<void> {
-  const { image, agent, args, networks } = settings
+  const { image, agent, args, networks, tokenName } = settings
+  const tokenFile = `/data/security/tokens/${tokenName}`
   const routes = `${host.root}/compose/traefik-routes.yml`
   const agentContainer = host.container('registry')
   // Traefik reads its token once, and an agent with a new data volume makes a new token.

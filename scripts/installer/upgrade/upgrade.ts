@@ -67,8 +67,8 @@ export async function upgrade(root: string, args: string[]): Promise<void> {
   const replacesTunnel = host.isInTunnel && host.isOutdated('network', builds.wanted('network'))
   const interruptsAgent = replacesAgent || replacesTunnel
   const turn = interruptsAgent && !flags.now ? new Turn(host) : undefined
-  // join.sh, which passes --no-build, sets Traefik up by itself.
-  const updatesTraefik = getsImages && host.setting('TRAEFIK') === 'yes'
+  // join.sh, which passes --no-build, sets Traefik up by itself. The previous agent may not accept Traefik's token.
+  const updatesTraefik = (getsImages || rollsBack) && host.setting('TRAEFIK') === 'yes'
   const plan = { builds, newImage, replacesAgent, replacesTunnel, updatesTraefik, turn }
   await showChanges(host, plan)
   if (isDryRun) return applyPhases(phasesOf(host, plan), true)
