@@ -7,7 +7,7 @@ const mayParse = [
   /^registry\/src\/(formats\/(json-text|filter-expression)|http\/json\/decode-json)\.ts$/,
   // Output of Docker, the kernel and Rollcall's own programs.
   /^compose\/(recovery\/src\/|core\/src\/(protocol\/|files\/|engine\/engine\.ts))/,
-  /^registrator\/src\/(docker|network|starter)\//,
+  /^registrator\/src\/((docker|network|starter)\/|entry\/main\.ts$)/,
   /^compose\/deploy\/src\/(cli\/(access\/members|installation\/ssh\/(image-copies|ssh-machine))|helper\/.*|resources\/images\/transfers|proxy\/(docker-cli|.*-routes))\.ts$/,
   /^registry\/src\/(agent\/security|certificates|cli\/doctor|client|io|web\/browser)\//,
   /^registry\/src\/(agent\/acl\/primary-reader|api\/secrets|cli\/commands\/shared\/admission-request|http\/(wan-addresses|endpoints\/usage))\.ts$/,

@@ -50,7 +50,7 @@ async function main(): Promise<void> {
   if (command === 'proxy') await runProxyCompanion(context(), { hasHttps: ENTRY_HTTPS === 'yes', hook, api })
   else if (command === 'await-hook') await awaitHook()
   else if (command === 'try-hook') await tryHook(hook ?? '')
-  else if (command === 'served-sites') console.log(JSON.stringify(await servedSites(client(), ownProxy)))
+  else if (command === 'served-sites') process.stdout.write(JSON.stringify(await servedSites(client(), ownProxy)))
   else if (command === 'await-sites') await awaitSites(client(), ownProxy, JSON.parse(operand), siteTimeout)
   else if (command === 'floating-ip') await runFloatingAddress(context(), operand)
   else if (command === 'check-address') await checkAddress(client(), operand)
