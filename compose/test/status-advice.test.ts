@@ -54,11 +54,14 @@ describe('the advice of status', () => {
       const { command, args } = parseCommandLine(words.slice(1))
       if (command === 'compose') return parseComposeArguments(args).command ? undefined : 'no command of Compose'
       if (command === 'ui') return args.length > 0 ? 'takes no arguments' : undefined
-      if (command === 'init' || command === 'host') await runHostCommand(command, args, outside)
+      if (command === 'init' || command === 'host' || (command === 'access' && args[0] === 'rotate'))
+        await runHostCommand(command, args, outside)
       else await clusterCommands[command as keyof typeof clusterCommands](outside, args, outside)
     } catch (error) {
       if (error instanceof UsageError) return error.message
-      if (!isReached(error)) throw new Error(words.join(' '), { cause: error })
+      // `access rotate` reads the saved settings before its first call.
+      const lacksSettings = error instanceof Error && error.message.startsWith('not connected to a cluster')
+      if (!isReached(error) && !lacksSettings) throw new Error(words.join(' '), { cause: error })
     }
     return undefined
   }

@@ -141,5 +141,5 @@ const agentVolume = (project: string): string => `${project}_registry-data`
 
 /** Runs a program as root in a volume or directory. Docker keeps no log of the output. */
 const inMount = (source: string, program: Command): Command =>
-  docker`run --rm --pull never --network none --user 0 --userns host --no-healthcheck --log-driver none --security-opt label=disable
-    -v ${source}:/work -w /work --entrypoint env ${image} ${program}`
+  docker`run --rm --pull never --network none --user 0 --userns host --no-healthcheck --log-driver none
+    --security-opt label=disable -v ${source}:/work -w /work --entrypoint env ${image} ${program}`

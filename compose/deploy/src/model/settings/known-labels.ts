@@ -36,6 +36,7 @@ export const ownLabels: readonly string[] = [
   'rollcall.settings',
   'rollcall.sources',
   'rollcall.starter',
+  'rollcall.updated',
 ]
 
 export const isOwnLabel = (label: string): boolean => label.startsWith('rollcall.deploy.') || ownLabels.includes(label)
