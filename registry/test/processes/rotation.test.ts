@@ -180,7 +180,8 @@ describe('a rotation after the loss of a server', function () {
   it("keeps a copy of the lost server's disk out meanwhile", () => assertCopyStaysOut(/new join token/))
 
   it('admits a new host, and continues when the host that was down returns', async () => {
-    await cluster.add(late, await cluster.joinToken(two, 'client'), two)
+    const follower = (await one.leader()) === `${two.address}:8300` ? three : two
+    await cluster.add(late, await cluster.joinToken(follower, 'client'), follower)
     await cluster.untilPhase(one, 'trusting', client)
     await cluster.fail(late, one)
     await cluster.startAndWait(client)

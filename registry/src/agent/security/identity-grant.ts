@@ -15,6 +15,8 @@ export interface IdentityRequest {
   withTokens: boolean
   /** The step of the host's present identity. The host also gets tokens if a rotation has replaced them since. */
   rotationStep?: RotationStep
+  /** The server that has accepted the host's join token. Absent if the host asks for itself. */
+  admittedBy?: NodeName
 }
 
 /** A non-server host's request to replace its expired certificate. Sent between agents: field names must stay. */

@@ -285,7 +285,8 @@ export class ClusterSecuritySetup implements SecurityApi {
     const row = rowNamed(store.networkPeers().value.Hosts, node)
     const { role } = token
     const certified = row === undefined ? addresses : [...addresses, tunnelAddressOf(row)]
-    const request: IdentityRequest = { node, role, publicKey, addresses: certified, withTokens: true }
+    const admittedBy = this.#options.node
+    const request: IdentityRequest = { node, role, publicKey, addresses: certified, withTokens: true, admittedBy }
     const grant = (await forward.requestChange('identity', request, () => this.#grants.grant(request))) as IdentityGrant
     io.log('info', 'security', "accepted a host's join request", { node, role })
     return { ...grant, role, datacenter, domain, network }
@@ -591,8 +592,9 @@ export class ClusterSecuritySetup implements SecurityApi {
     }
     // The old certificate of a former host is still trusted, but gossip does not admit that host.
     const isRotating = (this.#options.store.security.security?.rotation?.phase ?? 'idle') !== 'idle'
-    if (isRotating && !this.#members().some((member) => sameName(member.name, request.node) && isLive(member))) {
-      throw new Refused(`${request.node} is not a running member, so it gets no secrets during a rotation`)
+    const sender = proof?.role === 'server' ? String(request.admittedBy ?? request.node) : request.node
+    if (isRotating && !this.#members().some((member) => sameName(member.name, sender) && isLive(member))) {
+      throw new Refused(`${sender} is not a running member, so it gets no secrets during a rotation`)
     }
     return this.#grants.grant(request)
   }

@@ -6,7 +6,7 @@ import type { NextStep, Problem } from './problem.ts'
 
 const command = 'docker rollcall access rotate'
 const next: NextStep = { address: 'cluster', label: 'View cluster', command }
-const commands = phrase`${code(command)}, or ${code('registry secure rotate')} without the Docker plugin`
+const commands = phrase`${code(command)}, or without the Docker plugin, ${code('registry secure rotate')} on any host`
 
 export function rotationProblems(rotation: RotationStatus): Problem[] {
   return [
