@@ -78,6 +78,7 @@
 #   --hand-out           Print a join command that adds or upgrades another host. That host needs only Docker with
 #                        Compose, because it downloads the files and images from this host. The command expires
 #                        after an hour. The first host of a cluster prints it automatically.
+#   --copy-tokens        Only give Rollcall's containers the agent's present tokens, during a rotation of the secrets.
 #   --dry-run            Check the hosts and show the steps, without taking them.
 #   --yes                Do not prompt before upgrading this host or securing an existing cluster.
 #

@@ -40,7 +40,7 @@ for each in $(docker ps -aq --filter label=com.docker.compose.service=registry -
   [[ $(docker inspect --format '{{.Config.Image}}' "$each") == *rollcall/registry* ]] || continue
   fact agent echo "$each"
   fact running docker ps -q --filter "id=$each"
-  docker inspect --format '{{range .Config.Env}}{{println .}}{{end}}' "$each" | fact environment grep ^NODE_NAME=
+  docker inspect --format '{{range .Config.Env}}{{println .}}{{end}}' "$each" | fact environment grep -e ^NODE_NAME= -e ^JOIN_IP=
   { docker cp "$each:/data/node.json" - | tar -xO; } 2>/dev/null | fact cluster sed -n 's/.*"cluster": "\([^"]*\)".*/\1/p'
   output=$(docker inspect --format '{{index .Config.Labels "com.docker.compose.project.working_dir"}}' "$each")
   folder=${output:-$folder/compose} && folder=${folder%/compose} && folders=("$folder")

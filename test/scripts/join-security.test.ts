@@ -35,6 +35,28 @@ describe('scripts/join.sh and security', () => {
     return { file: `${settings}COMPOSE_FILE=${secured}\n`, answers: '"run "*"cd /data"*) echo protected ;;' }
   }
 
+  describe('with --copy-tokens', () => {
+    const run = (answers = '') =>
+      host.run({
+        ...securedMember(),
+        words: '--copy-tokens',
+        answers: `${answers} *State.Running*) echo true ;; "ps "*service=registry*) echo a1 ;; "exec "*" cat "*) echo secret ;;`,
+      })
+
+    it('fills the volumes of the programs, and starts no service', () => {
+      const { code, output } = run('"run "*/credentials*) cat >/dev/null; echo "TOLD: $*" >&2 ;;')
+      assert.equal(code, 0, output)
+      assertMentions(output, 'registrator-credentials:/credentials', 'client-credentials:/credentials')
+      assert.equal(existsSync(host.path('bin/docker.started')), false)
+    })
+
+    it('refuses while Traefik has a token that the rotation ends', () => {
+      const { code, output } = run('*Config.Env*rollcall-traefik) echo CONSUL_HTTP_TOKEN_FILE=/credentials/token ;;')
+      assert.equal(code, 1)
+      assertMentions(output, 'Traefik')
+    })
+  })
+
   it('plans to secure only a new cluster, also if the data of an agent is in no volume', () => {
     const planWith = (answers: string) => host.run({ file: settings, words: '--dry-run', answers }).output
     assertMentions(planWith(''), 'secured cluster')

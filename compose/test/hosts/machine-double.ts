@@ -131,6 +131,13 @@ export class MachineDouble implements HostMachine {
     return this.join({ kind: 'complete', isSecure: true }, entry)
   }
 
+  copyTokens() {
+    return this.run(() => {
+      if (!this.server.isAgentRunning) fail(`scripts/join.sh failed on ${this.server.name}: no running agent`)
+      this.#bench.membership.secrets.giveTokens(this.server.name)
+    })
+  }
+
   stopAgent() {
     return this.run(() => {
       if (!this.#isCutOff) throw new Error(`${this.server.name} stops an agent that works`)

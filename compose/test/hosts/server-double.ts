@@ -56,6 +56,7 @@ export class ServerDouble {
       settings: { ...this.settings },
       agent: this.agent && `agent of ${this.name}`,
       isAgentRunning: this.isAgentRunning,
+      hasFormerJoinIp: this.hasFormerJoinIp,
       cluster: this.agent && this.hasClusterData ? 'cluster' : '',
       hasTunnel: this.agent !== '',
       firewall,

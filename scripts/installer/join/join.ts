@@ -12,6 +12,7 @@ import { tokenOfEnvironment } from './management-token.ts'
 import { parseJoinOptions } from './options.ts'
 import { runPhases } from './phases.ts'
 import { report, reportOverSsh } from './report.ts'
+import { copyTokens } from './security.ts'
 
 export async function join(root: string, args: string[]): Promise<void> {
   const options = parseJoinOptions(args)
@@ -20,6 +21,7 @@ export async function join(root: string, args: string[]): Promise<void> {
   const host = new Installation(root, requireDocker())
   for (const setting of host.ignoredSettings()) say(`compose/.env: ${setting}`)
   if (options.handsOut) return printJoinCommand(host)
+  if (options.copiesTokens) return copyTokens(host)
   const work = async (): Promise<void> => {
     const decisions = await decide({ host, options })
     await (options.isDryRun ? showPhases(decisions) : apply(decisions))

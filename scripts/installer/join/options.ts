@@ -21,6 +21,7 @@ export interface JoinOptions {
   isDryRun?: boolean | undefined
   dockerDns?: boolean | undefined
   handsOut?: boolean | undefined
+  copiesTokens?: boolean | undefined
   publicIp?: string | undefined
   name?: string | undefined
   servers?: string | undefined
@@ -49,6 +50,7 @@ const optionTable = {
   'dry-run': flag,
   'docker-dns': flag,
   'hand-out': flag,
+  'copy-tokens': flag,
   network: flag,
   'no-network': flag,
   vote: flag,
@@ -86,6 +88,7 @@ export function parseJoinOptions(args: readonly string[]): JoinOptions {
     fail(`--docker-dns requires root, because it changes ${daemonFile} and restarts Docker`)
   if (options.handsOut && (args.at(-1) !== '--hand-out' || operands.length > 0 || options.isDryRun))
     fail('--hand-out cannot be combined with other arguments')
+  if (options.copiesTokens && args.length > 1) fail('--copy-tokens cannot be combined with other arguments')
   options.targets = parseTargets(operands.filter(isSshTarget))
   if (options.tunnel) Object.assign(options, withTunnel(options))
   const words = operands.filter((word) => !isSshTarget(word))
@@ -130,6 +133,7 @@ function readOptions(args: readonly string[]): { options: JoinOptions; operands:
     isDryRun: values['dry-run'],
     dockerDns: values['docker-dns'],
     handsOut: values['hand-out'],
+    copiesTokens: values['copy-tokens'],
     publicIp: values['public-ip'],
     name: values.name,
     servers: values.servers,

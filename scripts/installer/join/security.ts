@@ -7,7 +7,8 @@ import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { isatty } from 'node:tty'
 import { closedTcpPorts } from '../host/agent.ts'
-import { hostNetworkOptions, inspect, showLog } from '../host/engine.ts'
+import { hostNetworkOptions, inspect, isRunning, showLog } from '../host/engine.ts'
+import { traefikContainer } from '../host/entry-containers.ts'
 import type { Installation } from '../host/installation.ts'
 import { canAsk, isForPlugin, print, printError, say, sayDetail } from '../host/terminal.ts'
 import { type Command, command, docker, showErrors, when } from '../lib/command.ts'
@@ -145,6 +146,19 @@ export function readJoinToken({ host, options: { joinToken } }: JoinPlan): strin
       'Enter the join token (to create a token, run "registry secure join-token -token-only" on a member with the management token):',
     )
   return readLine('').line
+}
+
+/** `--copy-tokens`. Restarts nothing, because the programs read their token for each request. */
+export async function copyTokens(host: Installation): Promise<void> {
+  if (!host.isSecure || !isRunning(host.agent))
+    fail('--copy-tokens requires the running agent of a secured cluster; run scripts/join.sh without that option first')
+  const traefikVariables = inspect(traefikContainer, '{{join .Config.Env " "}}')
+  if (/CONSUL_HTTP_TOKEN_FILE=\/(?!proxy\b)/.test(traefikVariables))
+    fail(
+      'Traefik still has a token that the rotation would revoke; run scripts/join.sh, which restarts Traefik, and then try again',
+    )
+  await giveTokens(host)
+  sayDetail("Rollcall's containers have the agent's present tokens")
 }
 
 async function giveTokens(host: Installation): Promise<void> {

@@ -31,6 +31,8 @@ export interface HostFacts {
   /** The ID of the agent's container. */
   agent: string
   isAgentRunning: boolean
+  /** The agent was created with another JOIN_IP than `settings` has, so the next run of join.sh restarts the agent. */
+  hasFormerJoinIp: boolean
   cluster: string
   hasTunnel: boolean
   /** A firewall that `init` can open. `iptables` stands for saved rules that end by rejecting everything. */
@@ -98,6 +100,7 @@ export async function examine(machine: Machine): Promise<ExaminedHost> {
   const is = (key: string): boolean => fact(key) !== ''
   const valuesOf = (key: string): Values => parseEnv(Buffer.from(fact(key), 'base64'), 'compose/.env').values
   const settings = valuesOf('settings')
+  const agentJoinIp = /^JOIN_IP=(.*)/m.exec(fact('environment'))?.[1]
   return {
     machine,
     // A host may still have a vote after its containers are gone.
@@ -120,6 +123,7 @@ export async function examine(machine: Machine): Promise<ExaminedHost> {
     settings,
     agent: fact('agent'),
     isAgentRunning: is('running'),
+    hasFormerJoinIp: agentJoinIp !== undefined && agentJoinIp !== (settings.JOIN_IP ?? ''),
     cluster: fact('cluster'),
     hasTunnel: is('tunnel'),
     firewall: is('ufw') ? 'ufw' : is('rejecting-rules') ? 'iptables' : '',

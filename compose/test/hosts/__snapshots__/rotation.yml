@@ -8,7 +8,7 @@ access rotate revokes the laptops' tokens, and lists the tokens that stay:
       5. Retire the old certificate authority, gossip key and tokens
 
     After the first rotation, the hosts cannot be rolled back to the previous release.
-    Your sites stay up, and no container of yours is restarted. Every host must be running.
+    Your sites stay up, and no container is restarted. Every host must be running.
 
     [1/5] Give all agents a new certificate authority, a new gossip key and new tokens
     [2/5] Give Rollcall's programs on each host their new tokens

@@ -41,6 +41,8 @@ export interface HostMachine {
   join(request: JoinRequest, entry?: EntrySettings): Promise<void>
   /** Stops the site that has Traefik's ports, and starts Traefik. If that fails, starts the site again. */
   switchOver(site: Site, entry: EntrySettings): Promise<void>
+  /** Gives Rollcall's containers the agent's present tokens, and restarts nothing. */
+  copyTokens(): Promise<void>
   /** Does not check the quorum. join.sh starts the agent again. */
   stopAgent(): Promise<void>
   /** Runs leave.sh, which does not check the quorum. */

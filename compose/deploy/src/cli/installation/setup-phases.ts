@@ -73,8 +73,10 @@ export class Setup {
       notes.push(`The API and the web UI will serve ${sources}.`)
     }
     const restarting = members.filter(
-      ({ settings }) =>
-        this.#needsAdmission || (this.#allowFrom !== undefined && this.#allowFrom !== (settings.ALLOW_FROM ?? '')),
+      ({ name, settings, hasFormerJoinIp }) =>
+        this.#needsAdmission ||
+        (hasFormerJoinIp && this.#plan.hosts.some((host) => host.name === name)) ||
+        (this.#allowFrom !== undefined && this.#allowFrom !== (settings.ALLOW_FROM ?? '')),
     )
     notes.push(...restartWarnings(restarting, members))
     for (const { name, settings } of this.#plan.hosts.filter(({ isEntry }) => isEntry)) {

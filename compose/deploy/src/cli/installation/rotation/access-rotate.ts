@@ -9,6 +9,7 @@ import { inRegistry } from 'rollcall-core/store/in-registry'
 import { featuresOf } from 'rollcall-installer/lib/env-file'
 import { Failure, fail } from 'rollcall-installer/lib/errors'
 import { phase } from 'rollcall-installer/lib/phases'
+import { inParallel } from 'rollcall-installer/lib/waiting'
 import { rotateRecoveryKeys } from '../../../operations/access/recovery-keys.ts'
 import type { Resources } from '../../../resources/resources.ts'
 import { readSettings } from '../../access/settings.ts'
@@ -54,7 +55,7 @@ export async function rotateSecrets(laptop: Laptop, options: HostOptions, givenT
     }),
     phase("Give Rollcall's programs on each host their new tokens", async () => {
       members = await examineAll()
-      for (const { machine } of members) await machine.join({ kind: 'complete', isSecure: true })
+      await inParallel(members, ({ machine }) => machine.copyTokens())
     }),
     phase('Replace the keys of the mirrors and of the receivers of backups', async () => {
       const { pending } = await withCluster((cluster) => rotateRecoveryKeys(cluster, status.SwitchedAt))
@@ -81,7 +82,7 @@ export async function rotateSecrets(laptop: Laptop, options: HostOptions, givenT
   const notes = [
     ...(found.Phase === 'idle' ? [] : ['This continues the rotation that an earlier run has begun.']),
     ...(found.Number > 0 ? [] : ['After the first rotation, the hosts cannot be rolled back to the previous release.']),
-    'Your sites stay up, and no container of yours is restarted. Every host must be running.',
+    'Your sites stay up, and no container is restarted. Every host must be running.',
   ]
   const advice = (): string =>
     `Fix the cause, then run "docker rollcall access rotate" again${token === givenToken ? '' : ', with the new management token'}.`

@@ -1,4 +1,4 @@
-/** Runs the installer's scripts on a host. A member's scripts may be of release 0.9.0, which lacks --allow-from. */
+/** Runs the installer's scripts on a host. A member's scripts may be of release 0.9.0, which lacks --allow-from and --copy-tokens. */
 import { printError } from 'registrator/print'
 import { type Command, command, when } from 'rollcall-installer/lib/command'
 import { fail } from 'rollcall-installer/lib/errors'

@@ -143,6 +143,10 @@ export class SshMachine implements HostMachine {
     await runScript(this.#host, 'join', command`--yes ${options}`, { launcher: command`env ${variables} ${launcher}` })
   }
 
+  copyTokens(): Promise<void> {
+    return runScript(this.#host, 'join', command`--copy-tokens`)
+  }
+
   async stopAgent(): Promise<void> {
     await this.#must('stop the agent', docker`stop ${this.#host.agent}`)
   }
