@@ -161,10 +161,12 @@ export async function replaceHost(laptop: Laptop, options: HostOptions): Promise
     fail(
       `only ${name} had the settings of Traefik; pass them again with --https EMAIL or --with traefik. No host was changed`,
     )
+  // A repeated run corrects the JOIN_IP of a successor that has joined, before it completes that host.
+  const hasFormerJoinIp = successor.hasFormerJoinIp || (!server && Boolean(successor.settings.JOIN_IP))
   const { setup, joining, seed, hosts, entryPoint } = await planAddition(
     laptop,
     options,
-    [{ ...successor, isToWitness: departure.isWitness }],
+    [{ ...successor, hasFormerJoinIp, isToWitness: departure.isWitness }],
     [...remaining, ...(server ? [server] : [])],
     server,
   )
