@@ -9,6 +9,7 @@ access rotate revokes the laptops' tokens, and lists the tokens that stay:
 
     After the first rotation, the hosts cannot be rolled back to the previous release.
     Your sites stay up, and no container is restarted. Every host must be running.
+    While its keys are replaced, a standby cannot take over until it has received the next round.
 
     [1/5] Give all agents a new certificate authority, a new gossip key and new tokens
     [2/5] Give Rollcall's programs on each host their new tokens

@@ -2,7 +2,7 @@ the people of a secured cluster revokes one laptop, which is told to connect aga
   - |-
     Revoked the token of <name>.
     SSH access gives a new token. To keep a person out, also remove their SSH key from every host.
-    Whoever had SSH access could read all secrets of the cluster, so then run "docker rollcall access rotate".
+    A user with SSH access could read all secrets of the cluster. To replace the secrets, run "docker rollcall access rotate".
   - 'PluginError: the cluster refuses the token of this machine, which was revoked, has expired, or has ended with a rotation. To get a new token, run "docker rollcall connect"'
 the people of a secured cluster a read-only colleague sees the status over HTTPS with the printed steps:
   - |-

@@ -39,7 +39,7 @@ export interface BackupSettings {
   earlierPasswords?: string[] | undefined
   /** The user has saved this password, and it is about to replace `password`. */
   nextPassword?: string | undefined
-  /** The `keyVersion` when the latest password was chosen. After a later rotation, whoever has left may know that password. */
+  /** The `keyVersion` when the latest password was chosen. After a later rotation, a former host or teammate may know that password. */
   passwordKeyVersion?: number | undefined
   targets: FurtherTarget[]
   /** The hosts write nothing there. */

@@ -114,7 +114,7 @@ function revocationText({ Name, Kind }: Person, ownName: string | undefined): st
   else
     lines.push(
       'SSH access gives a new token. To keep a person out, also remove their SSH key from every host.',
-      'Whoever had SSH access could read all secrets of the cluster, so then run "docker rollcall access rotate".',
+      'A user with SSH access could read all secrets of the cluster. To replace the secrets, run "docker rollcall access rotate".',
     )
   return lines.join('\n')
 }

@@ -1,6 +1,6 @@
 /**
  * Finds a server that lets the user manage the tokens of people. A server accepts its own agent token for that, which the plugin reads
- * through Docker. Whoever can do so can read every secret of the cluster, so asking for the management token would protect nothing.
+ * through Docker. A user with Docker access can read every secret of the cluster, so asking for the management token would protect nothing.
  */
 import { type Client, UnexpectedAnswer } from 'registry/client'
 import type { PersonShape } from 'registry/people'

@@ -83,6 +83,7 @@ export async function rotateSecrets(laptop: Laptop, options: HostOptions, givenT
     ...(found.Phase === 'idle' ? [] : ['This continues the rotation that an earlier run has begun.']),
     ...(found.Number > 0 ? [] : ['After the first rotation, the hosts cannot be rolled back to the previous release.']),
     'Your sites stay up, and no container is restarted. Every host must be running.',
+    'While its keys are replaced, a standby cannot take over until it has received the next round.',
   ]
   const advice = (): string =>
     `Fix the cause, then run "docker rollcall access rotate" again${token === givenToken ? '' : ', with the new management token'}.`
