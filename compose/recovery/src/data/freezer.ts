@@ -90,6 +90,8 @@ interface Freeze {
   expected?: Millis
   /** Whether to lower the limit, so that the pause ends before the health check that would make a container unhealthy. */
   keepsHealth?: boolean
+  /** Whether the work usually takes a few milliseconds, and recurs about every second. */
+  isBrief?: boolean
 }
 
 /** Freezes for one caller at a time. */

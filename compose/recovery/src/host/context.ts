@@ -6,6 +6,7 @@ import type { Helper } from 'rollcall-core/protocol/helper-container'
 import type { PeerNetwork } from '../peers/peer-connections.ts'
 import type { StartRestServer } from '../restic/rest-server.ts'
 import type { Restic } from '../restic/restic.ts'
+import type { Tracker } from '../tracking/watch.ts'
 import type { FailoverFiles } from './failover-files.ts'
 import type { RecoveryFiles } from './recovery-files.ts'
 
@@ -32,6 +33,8 @@ export interface RecoveryContext extends HostContext {
   startRestServer: StartRestServer
   mirrorNetwork: PeerNetwork
   historyNetwork: PeerNetwork
+  /** Only the worker has a tracker. */
+  tracker?: Tracker | undefined
   /** Starts `compose/image/thaw` outside this container. */
   startThawGuard(): Promise<Helper>
   /** The bytes that may still be written to the file system of a path in this container. */

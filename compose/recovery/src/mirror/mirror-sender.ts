@@ -40,6 +40,8 @@ export interface RoundRequest {
   mayCheck: boolean
   /** Whether the round must also find the write-once files that were edited. */
   isThorough?: boolean
+  /** Whether a step of a complete comparison follows the round, for the files that only tracking vouches for. */
+  comparesAll?: boolean
 }
 
 export interface RoundOutcome {
@@ -53,6 +55,10 @@ export interface RoundOutcome {
   cost?: Millis | undefined
   /** Whether the link has failed after it has carried a part of the round. */
   hasProgressed?: boolean
+  /** How the round has found the changes. `reason` is a clause in lower case that tells why the kernel does not name them. */
+  method?: { kind: 'tracking' } | { kind: 'reading'; reason: string } | undefined
+  /** Whether the comparison of `comparesAll` needs another round. */
+  isComparing?: boolean
   problem?: Omit<MirrorProblem, 'since'> | undefined
 }
 
@@ -134,6 +140,11 @@ export class MirrorSender {
       const problem = await this.#problemOf(error, request.plan, attempt)
       return { pause: attempt.pause, cost, hasProgressed, problem }
     }
+  }
+
+  /** Takes less than a millisecond. False only if tracking shows that the mirror still has the present data. */
+  get mayHaveChanges(): boolean {
+    return true
   }
 
   /** Undefined unless this round is the last round. Read the result before the next round. */
