@@ -6,10 +6,11 @@ import { blockSize } from '../trees/block-sums.ts'
 import type { CopyTree } from '../trees/copy-tree.ts'
 import type { Differences } from '../trees/differences.ts'
 import { estimateGrowth } from '../trees/growth.ts'
-import { ListingSlices } from '../trees/listing-slices.ts'
+import { ListingSlices, sliceSize } from '../trees/listing-slices.ts'
 import { type PassTarget, passSize } from '../trees/pass-writer.ts'
 import { settleListed } from '../trees/settled-stamps.ts'
 import type { Slice } from '../trees/slice-plan.ts'
+import { scanTouched } from '../trees/touched-scan.ts'
 import type { ListedEntry, Listing } from '../trees/tree.ts'
 import { type PassSettings, TreePass } from '../trees/tree-pass.ts'
 import { type ScanSettings, TreeScan } from '../trees/tree-scan.ts'
@@ -52,6 +53,19 @@ export class PartCopier {
     return differences
   }
 
+  /** @param onEntry gets the number of the entries so far, and may end the scan with an error */
+  async scanTouched(touched: ReadonlySet<string>, signal: AbortSignal, onEntry?: (count: number) => void): Promise<Differences> {
+    const { top, excluded } = this.original
+    const onDifference = ({ directories, files, memory }: Differences): void => {
+      const count = directories.length + files.length
+      if (count % sliceSize === 0) this.#transfer.requireMemory(memory)
+      onEntry?.(count)
+    }
+    const differences = await scanTouched(this.tree, { top, excluded, touched, onDifference, signal })
+    if (differences === undefined) throw missingOriginal(this.#context, this.original)
+    return differences
+  }
+
   /** Call while the services run. Asks the standby for room first. @param deletes whether to remove the deleted paths */
   async *slicesOf(differences: Differences, deletes: boolean): AsyncIterable<Slice> {
     const { connection, baseline } = this.#transfer
@@ -78,15 +92,13 @@ export class PartCopier {
     return this.#run(slice, settings, () => baseline.outbox.sendMost(connection))
   }
 
-  /** Call during the pause. Leaves the passes in the outbox. @returns whether an entry has vanished */
-  async spool(differences: Differences, settings: Pick<SliceSettings, 'clones' | 'signal'>): Promise<boolean> {
+  /** Call during the pause. Leaves the passes in the outbox. @returns the paths that have vanished */
+  async spool(differences: Differences, settings: Pick<SliceSettings, 'clones' | 'tracking' | 'signal'>): Promise<string[]> {
     const rules = { ...settings, isSettled: () => false }
-    let isDisturbed = false
-    for await (const slice of (await ListingSlices.of(this.tree, differences, true)).take()) {
-      const vanished = await this.#run(slice, rules, async () => {})
-      isDisturbed ||= vanished.length > 0
-    }
-    return isDisturbed
+    const vanished: string[] = []
+    for await (const slice of (await ListingSlices.of(this.tree, differences, true)).take())
+      vanished.push(...(await this.#run(slice, rules, async () => {})))
+    return vanished
   }
 
   async #run(slice: Slice, settings: SliceSettings, ready: PassTarget['ready']): Promise<string[]> {

@@ -146,7 +146,7 @@ export class Round {
         for (const copier of frozen) {
           const differences = await this.#scanInPause(copier, signal)
           const clones = limit && copier.original.mayHaveReflinks ? allClones : undefined
-          if (await copier.spool(differences, { clones, signal })) isDisturbed = true
+          if ((await copier.spool(differences, { clones, signal })).length > 0) isDisturbed = true
         }
       }
       try {

@@ -24,6 +24,3 @@ export class Suspects extends Map<number, Suspect> {
     }
   }
 }
-
-/** @param inode `DEVICE INODE`, as in `ListedEntry` */
-export const inodeNumberOf = (inode: string): number => Number(inode.slice(inode.indexOf(' ') + 1))

@@ -6,6 +6,7 @@ import { hash } from 'node:crypto'
 import fs from 'node:fs'
 import xxhash from 'xxhash-wasm'
 import { isTurnOver, nextTurn } from '../system/turns.ts'
+import type { BlockRange } from './block-ranges.ts'
 import { systemCalls } from './system-calls.ts'
 import { pathOfDescriptor } from './tree.ts'
 
@@ -33,21 +34,28 @@ export interface FileReading {
   size: number
   /** The first region, and the region after the last. Default: the whole file. */
   regions?: readonly [number, number]
+  /** Limits `readRegions` to these blocks, in ascending order. The other blocks keep the fine checksums of the copy. */
+  blocks?: readonly BlockRange[] | undefined
   /** Whether the checksums are those of `coarseSums`, against which a changed region differs in all of its blocks. */
   isCoarse?: boolean | undefined
   signal?: AbortSignal | undefined
 }
 
 export const blockSize = 4096
-const blocksPerRegion = 64
+export const blocksPerRegion = 64
 /** Fits the processor's cache. */
 export const regionSize = blockSize * blocksPerRegion
 /** To read fewer zeros is cheaper than to ask for the holes. */
 const readableHolesMax = 64e6
 const coarseLength = 12
+const wholeRegion: readonly BlockRange[] = [[0, blocksPerRegion]]
+
+/** For reading a file that is opened with O_DIRECT. The memory of WebAssembly begins at a page. */
+export const alignedBuffer = (size: number): Buffer =>
+  Buffer.from(new WebAssembly.Memory({ initial: Math.ceil(size / 65_536) }).buffer, 0, size)
 
 const zeros = Buffer.alloc(blockSize)
-const content = Buffer.alloc(regionSize)
+const content = alignedBuffer(regionSize)
 const blocks = Array.from({ length: blocksPerRegion }, (_, at) =>
   content.subarray(at * blockSize, (at + 1) * blockSize),
 )
@@ -73,24 +81,45 @@ export async function* readRegions(seed: string, reading: FileReading, before?: 
   const { h64Raw } = await library
   const key = BigInt(`0x${seed}`)
   const sumOfZeros = h64Raw(zeros, key)
-  for (const region of await regionsToRead(reading, before ?? {})) {
+  for (const [region, ranges] of await rangesByRegion(reading, before ?? {})) {
     if (isTurnOver()) await nextTurn()
     reading.signal?.throwIfAborted()
-    const length = load(reading, region * regionSize)
+    const position = region * regionSize
+    const length = Math.min(regionSize, reading.size - position)
     const count = Math.ceil(length / blockSize)
-    for (let at = 0; at < count; at++) present[at] = h64Raw(blocks[at] as Buffer, key) ^ sumOfZeros
+    const known = before?.[region]
+    if (reading.blocks) presentBytes.fill(0).write(known ?? '', 'base64')
+    for (const [first, end] of ranges) {
+      load(reading, position + first * blockSize, content.subarray(first * blockSize, end * blockSize))
+      for (let at = first; at < Math.min(end, count); at++) present[at] = h64Raw(blocks[at] as Buffer, key) ^ sumOfZeros
+    }
     const fine = present.subarray(0, count).some(Boolean) ? presentBytes.toString('base64', 0, count * 8) : undefined
     const sum = fine !== undefined && reading.isCoarse ? coarseSum(fine) : fine
-    const known = before?.[region]
     // The former string is in the old generation of the heap already.
     if (sum === known) yield { region, sum: known, changes: [] }
     else if (!before || isSameSum(fine, known)) yield { region, sum, changes: [] }
     else {
       if (known && isCoarseSum(known)) for (let at = 0; at < count; at++) former[at] = ~(present[at] as bigint)
       else formerBytes.fill(0).write(known ?? '', 'base64')
-      yield { region, sum, changes: changesIn(region * regionSize, length) }
+      yield { region, sum, changes: changesIn(position, length) }
     }
   }
+}
+
+/** The blocks to read, counted from the beginning of their region. */
+async function rangesByRegion(reading: FileReading, before: BlockSums): Promise<Map<number, readonly BlockRange[]>> {
+  if (!reading.blocks) return new Map((await regionsToRead(reading, before)).map((region) => [region, wholeRegion]))
+  const ranges = new Map<number, BlockRange[]>()
+  for (const [first, end] of reading.blocks) {
+    const regions = [Math.floor(first / blocksPerRegion), Math.ceil(end / blocksPerRegion)] as const
+    const isLong = (end - first) * blockSize > readableHolesMax
+    const all = (): number[] => Array.from({ length: regions[1] - regions[0] }, (_, at) => regions[0] + at)
+    for (const region of isLong ? await regionsToRead({ ...reading, regions }, before) : all()) {
+      const start = region * blocksPerRegion
+      ranges.getOrInsert(region, []).push([Math.max(0, first - start), Math.min(blocksPerRegion, end - start)])
+    }
+  }
+  return ranges
 }
 
 /** One checksum for each region, which takes a twentieth of the memory. */
@@ -110,13 +139,22 @@ const coarseSum = (text: string): string =>
 /** The fine checksum of a single block has the same length, but ends with padding. */
 const isCoarseSum = (text: string): boolean => text.length === coarseLength && !text.endsWith('=')
 
-/** Pads the last block with zeros. @returns the number of bytes that the file has in this region */
-export function load({ file, size }: FileReading, position: number, buffer = content): number {
-  const wanted = Math.min(regionSize, size - position)
+/**
+ * Reads whole blocks, as O_DIRECT requires, and pads the last block with zeros.
+ * @param buffer has whole blocks @returns the number of bytes that the file has in the buffer
+ */
+export function load({ file, size }: FileReading, position: number, buffer: Buffer): number {
+  const wanted = Math.min(buffer.length, size - position)
+  const padded = Math.ceil(wanted / blockSize) * blockSize
   let length = 0
-  for (let count = 1; count > 0 && length < wanted; length += count)
-    count = fs.readSync(file, buffer, length, wanted - length, position + length)
-  buffer.fill(0, length, Math.ceil(wanted / blockSize) * blockSize)
+  try {
+    for (let count = 1; count > 0 && length < wanted; length += count)
+      count = fs.readSync(file, buffer, length, padded - length, position + length)
+  } catch (error) {
+    // O_DIRECT cannot continue within a block, where the file has just ended.
+    if ((error as NodeJS.ErrnoException).code !== 'EINVAL' || length % blockSize === 0) throw error
+  }
+  buffer.fill(0, Math.min(length, wanted), padded)
   return wanted
 }
 

@@ -6,7 +6,7 @@
  */
 import { nameOf, parentOf } from 'rollcall-core/files/byte-paths'
 import { detached, hasPackedStamp, inodeOfPacked, isPackable, packEntry, unpackEntry } from './packed-entries.ts'
-import { type Entry, isDirectory } from './tree.ts'
+import { type Entry, inodeNumberOf, isDirectory } from './tree.ts'
 
 /** For a large file, and for a file with several names, which share this object. */
 interface Unpacked {
@@ -21,7 +21,7 @@ type Stored = string | Unpacked
 type Index = Map<string, Map<string, Stored>>
 
 /** What V8 needs beside the characters, in bytes. */
-const overhead = { name: 56, string: 24, object: 360, directory: 300 }
+const overhead = { name: 56, string: 24, object: 360, directory: 300, inode: 80 }
 const formerEntriesMax = 100_000
 
 export class CopyTree {
@@ -35,6 +35,8 @@ export class CopyTree {
   readonly #files: Index = new Map()
   /** The confirmed entry of each path that has changed since. Undefined before the first confirmation, and after too many changes. */
   #confirmed: Map<string, Stored | undefined> | undefined
+  /** The paths by the number of the original's inode. Only tracking needs this index. */
+  #byInode: { paths: Map<number, string | string[]>; hasFiles: boolean } | undefined
 
   /** The names of one file get the same object. Do not change the result. */
   get(path: string): Entry | undefined {
@@ -86,11 +88,31 @@ export class CopyTree {
     for (const name of this.subdirectoryNamesOf(path)) yield* this.pathsFrom(`${path}/${name}`)
   }
 
-  /** Looks at every file. @param inodes of the original */
-  *filesWith(inodes: { has(inode: string): boolean }): Generator<[path: string, inode: string]> {
+  /** Call before `hasInode` and `pathsWith`. @param hasFiles false indexes only the directories */
+  indexInodes(hasFiles: boolean): void {
+    if (this.#byInode) return
+    this.#byInode = { paths: new Map(), hasFiles }
+    for (const path of this.pathsFrom('')) this.#index(path, this.#find(path) as Stored, 1)
+  }
+
+  hasInode(inode: number): boolean {
+    return this.#byInode?.paths.has(inode) === true
+  }
+
+  pathsWith(inode: number): string[] {
+    return [this.#byInode?.paths.get(inode) ?? []].flat()
+  }
+
+  /** Looks at every file, unless the files have an index. @param inodes of the original */
+  *filesWith(inodes: ReadonlyMap<string, unknown>): Generator<[path: string, inode: string]> {
+    if (this.#byInode?.hasFiles) {
+      for (const inode of inodes.keys())
+        for (const path of this.pathsWith(inodeNumberOf(inode))) if (!this.hasDirectory(path)) yield [path, inode]
+      return
+    }
     for (const [directory, files] of this.#files)
       for (const [name, stored] of files) {
-        const inode = typeof stored === 'string' ? inodeOfPacked(stored) : stored.entry.inode
+        const inode = inodeIn(stored)
         if (inodes.has(inode)) yield [name === '' ? '' : `${directory}/${name}`, inode]
       }
   }
@@ -155,11 +177,22 @@ export class CopyTree {
     const isPacked = typeof stored === 'string'
     const own = isPacked ? overhead.string + stored.length : overhead.string + path.length
     this.size += sign
+    this.#index(path, stored, sign)
     this.memory += sign * (overhead.name + nameOf(path).length + own)
     if (isPacked) return
     if (sign > 0) stored.paths.push(detached(path))
     else stored.paths.splice(stored.paths.indexOf(path), 1)
     if (stored.paths.length === (sign > 0 ? 1 : 0)) this.memory += sign * stored.memory
+  }
+
+  #index(path: string, stored: Stored, sign: 1 | -1): void {
+    const inode = this.#byInode && inodeNumberOf(inodeIn(stored))
+    if (!this.#byInode || !inode || !(this.#byInode.hasFiles || isDirectory(entryIn(stored)))) return
+    const paths = this.pathsWith(inode).filter((each) => each !== path)
+    if (sign > 0) paths.push(detached(path))
+    if (paths.length === 0) this.#byInode.paths.delete(inode)
+    else this.#byInode.paths.set(inode, paths.length === 1 ? (paths[0] as string) : paths)
+    this.memory += sign * (overhead.inode + path.length)
   }
 
   #entriesIn(index: Index, directory: string): Map<string, Stored> {
@@ -182,6 +215,8 @@ export class CopyTree {
 const keyOf = (path: string): string => (path === '' ? '/' : parentOf(path))
 
 const entryIn = (stored: Stored): Entry => (typeof stored === 'string' ? unpackEntry(stored) : stored.entry)
+
+const inodeIn = (stored: Stored): string => (typeof stored === 'string' ? inodeOfPacked(stored) : stored.entry.inode)
 
 function unpackedOf(entry: Entry): Unpacked {
   let memory = overhead.object

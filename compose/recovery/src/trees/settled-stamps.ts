@@ -45,7 +45,7 @@ export async function settleListed(
   const files = quiet.filter(isFile)
   const outcomes = await awaitWritesOf(top, files, writers)
   const ended = files.filter((_file, at) => outcomes[at] === 'ended')
-  const flushed = await flush(top, ended)
+  const flushed = await flushListed(top, ended)
   const settled = new Set([...quiet.filter((listed) => !isFile(listed)), ...flushed])
   return (listed) => settled.has(listed) && isQuiet(listed)
 }
@@ -87,7 +87,7 @@ export async function awaitWritesOf(top: string, files: Listing, writers: Writer
 }
 
 /** Leaves other files alone, unless the list is long. @returns the files that still exist */
-async function flush(top: string, files: Listing): Promise<Listing> {
+export async function flushListed(top: string, files: Listing): Promise<Listing> {
   if (files.length > separateFlushesMax) return flushFileSystem(top).then(() => files)
   const flushed: ListedEntry[] = []
   for (const listed of files) {

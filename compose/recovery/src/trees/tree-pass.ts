@@ -7,6 +7,7 @@
 import fs from 'node:fs'
 import { toBytes } from 'rollcall-core/files/byte-paths'
 import { isTurnOver, nextTurn } from '../system/turns.ts'
+import type { BlockRange } from './block-ranges.ts'
 import { readRegions, regionSize } from './block-sums.ts'
 import type { Clones, ReadClone } from './clones.ts'
 import type { CopyTree } from './copy-tree.ts'
@@ -38,11 +39,19 @@ export interface PassSettings {
   isSettled(listed: ListedEntry): boolean
   /** Whether to leave the content of a changed file to a later pass. */
   isPostponed?(listed: ListedEntry, before: Entry): boolean
+  /** Only for a tracked original. */
+  tracking?: PassTracking
   /** Called after the reading of each file. */
   onRead?(reading: ReadFile): Promise<void>
   /** Takes the large files, instead of a reading. */
   clones?: Clones | undefined
   signal: AbortSignal | undefined
+}
+
+export interface PassTracking {
+  isDirect(listed: ListedEntry): boolean
+  /** Called just before the reading. @returns the only blocks that can differ from the copy; undefined for the whole file */
+  beginReading(listed: ListedEntry, before: Entry | undefined): BlockRange[] | undefined
 }
 
 export interface ReadFile {
@@ -119,10 +128,11 @@ export class TreePass {
   }
 
   async #putFile(step: Step, entry: Entry): Promise<void> {
-    const { top, isPostponed, clones } = this.#settings
+    const { top, isPostponed, clones, tracking } = this.#settings
     const { listed, before, path } = step
     if (before && isPostponed?.(listed, before)) return
-    const file = openFile(top, path, listed.inode) ?? this.#openOtherName(listed)
+    const tracked = tracking && { isDirect: tracking.isDirect(listed) }
+    const file = openFile(top, path, listed.inode, tracked) ?? this.#openOtherName(listed)
     if (file === undefined) return
     const readClone: ReadClone = async (clone, ready) => {
       const target = { ...this.#settings.target, ready }
@@ -150,7 +160,7 @@ export class TreePass {
   }
 
   async #putContent(step: Step, entry: Entry, file: number): Promise<void> {
-    const { seed, isCoarse, onRead, signal } = this.#settings
+    const { seed, isCoarse, tracking, onRead, signal } = this.#settings
     const { listed, before, path } = step
     const writer = this.#writer
     const end = Math.ceil(entry.size / regionSize)
@@ -161,7 +171,8 @@ export class TreePass {
     let present = before ?? unfinished
     let overwrittenRegion: number | undefined
     if (before === undefined) this.#create(step, unfinished)
-    const reading = { file, size: entry.size, regions: [first, end] as const, isCoarse }
+    const blocks = tracking?.beginReading(listed, before)
+    const reading = { file, size: entry.size, regions: [first, end] as const, blocks, isCoarse }
     for await (const { region, sum, changes } of readRegions(seed, reading, before?.sums ?? {})) {
       for (const change of changes) writer.write(path, unfinished, change)
       if (changes.length > 0) present = unfinished
@@ -174,7 +185,8 @@ export class TreePass {
       writer.set(listed.paths, {
         ...unfinished,
         sums: { ...sums },
-        progress: { stamp: entry.stamp, region: region + 1 },
+        // The blocks stay suspect until the pass has ended.
+        progress: blocks ? undefined : { stamp: entry.stamp, region: region + 1 },
       })
       await this.#cut()
     }

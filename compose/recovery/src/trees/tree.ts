@@ -63,7 +63,7 @@ export interface ListedEntry extends Omit<Metadata, 'attributes'> {
 /** Each directory comes before its entries. */
 export type Listing = readonly ListedEntry[]
 
-const { O_RDONLY, O_NOFOLLOW, O_NONBLOCK, S_IFMT, S_IFREG, S_IFDIR, S_IFLNK } = fs.constants
+const { O_RDONLY, O_NOFOLLOW, O_NONBLOCK, O_DIRECT, O_NOATIME, S_IFMT, S_IFREG, S_IFDIR, S_IFLNK } = fs.constants
 /** Opens no device and no pipe. */
 const O_PATH = 0o10000000
 
@@ -106,6 +106,9 @@ export function listedEntryOf({ path, stats, target }: FoundEntry): ListedEntry 
 
 export const inodeOf = ({ dev, ino }: BigIntStats): string => [dev, ino].join(' ')
 
+/** @param inode `DEVICE INODE` @returns 0 if the inode is unknown */
+export const inodeNumberOf = (inode: string): number => Number(inode.slice(inode.indexOf(' ') + 1))
+
 /** Sizes and mtimes alone would miss writes. */
 export const stampOf = ({ dev, ino, ctimeNs, size }: BigIntStats): string => [dev, ino, ctimeNs, size].join(' ')
 
@@ -114,6 +117,10 @@ const birthOf = ({ birthtimeNs }: BigIntStats): number => Number(birthtimeNs % 1
 /** Whether another file has taken the place of the entry's original. A new file often gets the inode of a deleted file. */
 export const isReplaced = ({ inode, birth }: Entry, stats: BigIntStats): boolean =>
   inode !== '' && (inode !== inodeOf(stats) || birth !== birthOf(stats))
+
+/** Whether the entry is a copy of this very file or directory. */
+export const isOriginalOf = ({ inode, birth }: Entry, listed: ListedEntry): boolean =>
+  inode === listed.inode && birth === listed.birth
 
 /** @returns the extended attributes of each entry, or undefined if the entry has vanished */
 export async function readAttributes(
@@ -127,15 +134,26 @@ export async function readAttributes(
   return (await systemCalls(calls, signal)).map((result) => (result === 'gone' ? undefined : result))
 }
 
-/** The caller closes the descriptor. @param inode undefined for any file @returns undefined unless the path leads to that file */
-export function openFile(top: string, path: string, inode: string | undefined): number | undefined {
+/**
+ * The caller closes the descriptor.
+ * @param inode undefined for any file
+ * @param tracked for a tracked file, whose reading then causes no event. A file with direct writes is read past the page cache
+ * @returns undefined unless the path leads to that file
+ */
+export function openFile(
+  top: string,
+  path: string,
+  inode: string | undefined,
+  tracked?: { isDirect: boolean },
+): number | undefined {
+  const flags = O_RDONLY | O_NONBLOCK | (tracked ? O_NOATIME : 0) | (tracked?.isDirect ? O_DIRECT : 0)
   const source = toBytes(top) + path
   const handle = unlessVanished(source, () => fs.openSync(toBuffer(source), O_PATH | O_NOFOLLOW))
   if (handle === undefined) return undefined
   try {
     const stats = fs.fstatSync(handle, { bigint: true })
     if (!stats.isFile() || (inode !== undefined && inodeOf(stats) !== inode)) return undefined
-    return unlessVanished(source, () => fs.openSync(pathOfDescriptor(handle), O_RDONLY | O_NONBLOCK))
+    return unlessVanished(source, () => fs.openSync(pathOfDescriptor(handle), flags))
   } finally {
     fs.closeSync(handle)
   }
