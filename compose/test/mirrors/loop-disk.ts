@@ -23,12 +23,13 @@ export class LoopDisk {
   readonly #image: string
   readonly #point: string
 
-  constructor(image: string, point: string, fileSystem: FileSystem, blockSize = 4096) {
+  /** @param options further options of `mkfs` */
+  constructor(image: string, point: string, fileSystem: FileSystem, blockSize = 4096, options: readonly string[] = []) {
     this.#image = image
     this.#point = point
     this.fileSystem = fileSystem
     run('truncate', '--size=320M', image)
-    run(`mkfs.${fileSystem}`, '-q', ...formatOptions[fileSystem](blockSize), image)
+    run(`mkfs.${fileSystem}`, '-q', ...formatOptions[fileSystem](blockSize), ...options, image)
     this.#mount()
   }
 

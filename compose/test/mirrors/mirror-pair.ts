@@ -6,7 +6,9 @@ import fs from 'node:fs'
 import { basename } from 'node:path'
 import type { Millis } from 'registry/model'
 import type { HostDataModes } from 'rollcall-core/model/data-modes'
-import type { Freezer } from 'rollcall-recovery/data/freezer'
+import type { Channel } from 'rollcall-core/protocol/channel'
+import type { Helper } from 'rollcall-core/protocol/helper-container'
+import { Freezer } from 'rollcall-recovery/data/freezer'
 import { writersOf } from 'rollcall-recovery/data/writers'
 import type { RecoveryContext } from 'rollcall-recovery/host/context'
 import { MirrorRecords } from 'rollcall-recovery/host/mirror-records'
@@ -17,7 +19,9 @@ import type { StandbyBackups } from 'rollcall-recovery/mirror/standby-backups'
 import { StandbyData, type StandbyState } from 'rollcall-recovery/mirror/standby-data'
 import { type PlanWithData, type UnitPart, unitPartsOf } from 'rollcall-recovery/mirror/unit-parts'
 import { type StagedSource, Stagings } from 'rollcall-recovery/staging/staging'
+import type { Tracker } from 'rollcall-recovery/tracking/watch'
 import { MirrorLinks } from '../mirror-links.ts'
+import type { ContainerCgroup } from './container-cgroup.ts'
 import { type FileOperation, outsideOfProcesses, WatchedProcess } from './watched-process.ts'
 
 export class MirrorHost {
@@ -67,24 +71,33 @@ export class MirrorPair {
   pauses = 0
   /** Runs at the last instant before a pause, and at the first instant after it. */
   onPause: (phase: 'begins' | 'has ended') => void = () => {}
+  /** Runs when the work of a pause has succeeded, while the container is still frozen. */
+  beforeThaw: () => void = () => {}
+  /** The owner's tracker. Set it before the first round, and replace it while the owner is down. */
+  tracker: Tracker | undefined
   /** Changes when the container restarts. */
   containerStarts = 0
   /** Set if a real process stands for the container. The owner's /proc must then have that process. */
   containerPid = 0
   readonly #paths: readonly string[]
   readonly #memory: MemoryBudget | undefined
+  readonly #cgroup: ContainerCgroup | undefined
   #plans = 1
   #sender: MirrorSender
   #data: StandbyData
   #stagings: Stagings | undefined
 
-  /** @param paths the hosts' paths that the container mounts */
-  constructor(base: string, paths: readonly string[], memory?: MemoryBudget) {
+  /**
+   * @param paths the hosts' paths that the container mounts
+   * @param cgroup the real freezer freezes it. Without a cgroup, a pause only sets `isFrozen`
+   */
+  constructor(base: string, paths: readonly string[], memory?: MemoryBudget, cgroup?: ContainerCgroup) {
     this.owner = new MirrorHost(base, 'owner')
     this.standby = new MirrorHost(base, 'standby')
     this.plan = planOf(paths)
     this.#paths = paths
     this.#memory = memory
+    this.#cgroup = cgroup
     this.#sender = this.#newSender()
     this.#data = this.#newData()
   }
@@ -178,6 +191,7 @@ export class MirrorPair {
     host.process = new WatchedProcess()
     host.watch(watcher)
     if (host === this.owner) {
+      this.#cgroup?.thaw()
       this.#sender = this.#newSender()
       this.#stagings = undefined
     } else this.#data = this.#newData()
@@ -195,19 +209,25 @@ export class MirrorPair {
   }
 
   #newFreezer(): Freezer {
-    const whileFrozen: Freezer['whileFrozen'] = async (_, work) => {
+    const freezer = new Freezer(this.#contextOf(this.owner))
+    const freeze: Freezer['whileFrozen'] = this.#cgroup
+      ? freezer.whileFrozen.bind(freezer)
+      : (_, work) => work(new AbortController().signal).then(() => 1)
+    freezer.whileFrozen = async (request, work) => {
       this.pauses++
       outsideOfProcesses(() => this.onPause('begins'))
-      this.isFrozen = true
       try {
-        await work(new AbortController().signal)
-        return 1
+        return await freeze(request, async (signal) => {
+          this.isFrozen = true
+          await work(signal)
+          outsideOfProcesses(this.beforeThaw)
+        })
       } finally {
         this.isFrozen = false
         outsideOfProcesses(() => this.onPause('has ended'))
       }
     }
-    return { whileFrozen } as Freezer
+    return freezer
   }
 
   #newData(): StandbyData {
@@ -229,13 +249,19 @@ export class MirrorPair {
         list: async () => (host === this.owner ? [{ Id: 'db', Labels: {}, Mounts }] : []),
         find: async (Id: string) => ({
           Id,
+          Name: `/${Id}`,
           State: { Status: 'running', StartedAt: `${this.containerStarts}`, Pid: this.containerPid },
         }),
       },
     }
+    const currentTracker = (): Tracker | undefined => (host === this.owner ? this.tracker : undefined)
     const context: Partial<RecoveryContext> = {
       host: name,
       root,
+      get tracker() {
+        return currentTracker()
+      },
+      startThawGuard,
       engine: engine as unknown as RecoveryContext['engine'],
       files: new RecoveryFiles(root),
       mirrorNetwork: { ...network, listen: (accept) => network.listen((socket) => process.run(() => accept(socket))) },
@@ -246,6 +272,12 @@ export class MirrorPair {
     }
     return context as RecoveryContext
   }
+}
+
+/** Only answers. freezer.test.ts runs the real guard. */
+async function startThawGuard(): Promise<Helper> {
+  const channel = { write: async () => {}, receive: async () => 'started' } as unknown as Channel
+  return { channel, converse: (work) => work(channel), close: async () => {} }
 }
 
 function sourceOf({ item, job }: UnitPart): StagedSource {
