@@ -86,7 +86,12 @@ export interface MirrorState {
   problem?: MirrorProblem | undefined
   /** Set while a long round is under way, or waits to be continued. */
   backlog?: MirrorBacklog | undefined
+  /** Undefined until the first round has ended, and if the owner runs the previous release. */
+  method?: MirrorMethod | undefined
 }
+
+/** How the rounds find the changes. `reason` is a clause in lower case that tells why the kernel does not name them. */
+export type MirrorMethod = { kind: 'tracking' } | { kind: 'reading'; reason: string }
 
 /** The data that waits for the link to the standby. */
 export interface MirrorBacklog {
@@ -103,7 +108,7 @@ export interface MirrorProblem {
   /**
    * - `failing`: the rounds fail, and the mirror grows older.
    * - `replaced`: a mount's directory was replaced without a command. The rounds have stopped, and the standby is disarmed.
-   * - `repaired`: the daily check has found a difference within the last day, and a round has repaired the mirror.
+   * - `repaired`: a comparison has found a difference within the last day, and a round has repaired the mirror.
    */
   kind: 'failing' | 'replaced' | 'repaired'
   /** A clause in lower case, which sentences with the remedy may follow. It has no final period. */
@@ -223,11 +228,16 @@ const isTakeover = ({ lostWrites, ...rest }: Partial<Takeover>): boolean =>
   hasFields({ startDuration: 0, ...rest }, takeoverTypes) &&
   (lostWrites === undefined || hasFields({ ...lostWrites }, { text: 'string', since: 'number' }))
 
-/** The backlog is only an estimate, so a damaged value must not cost the unit its key. */
-function withoutDamagedBacklog(ownership: Ownership): Ownership {
-  const { mirror } = ownership
-  if (mirror?.backlog === undefined || isBacklog({ ...mirror.backlog })) return ownership
-  return { ...ownership, mirror: { ...mirror, backlog: undefined } }
+const isMethod = ({ kind, reason }: Record<string, unknown>): boolean =>
+  kind === 'tracking' || (kind === 'reading' && typeof reason === 'string')
+
+/** The backlog and the method only inform the user, so a damaged or newer value must not cost the unit its key. */
+function withoutDamagedDetails(ownership: Ownership): Ownership {
+  if (ownership.mirror === undefined) return ownership
+  const mirror = { ...ownership.mirror }
+  if (mirror.backlog !== undefined && !isBacklog({ ...mirror.backlog })) mirror.backlog = undefined
+  if (mirror.method !== undefined && !isMethod({ ...mirror.method })) mirror.method = undefined
+  return { ...ownership, mirror }
 }
 
 /** Undefined if the value is damaged or has a newer format. */
@@ -239,7 +249,7 @@ export function parseOwnership(text: string): Ownership | undefined {
       hasUnitFields(value) &&
       (value.mirror === undefined || isMirrorState(value.mirror)) &&
       value.takeovers.every(isTakeover)
-    return format === ownershipFormat && isValid ? withoutDamagedBacklog(value as unknown as Ownership) : undefined
+    return format === ownershipFormat && isValid ? withoutDamagedDetails(value as unknown as Ownership) : undefined
   } catch {
     return undefined
   }

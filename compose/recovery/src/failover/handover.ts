@@ -1,5 +1,6 @@
 /**
  * The owner's side of a planned takeover. Most data reaches the standby before anything stops, and the rest follows in a last round.
+ * Unless the host is shutting down, the files that only tracking vouches for are compared before the stop.
  * Without a working mirror, backups take the place of the rounds. Only the deadline limits the time for the data.
  */
 import { randomBytes } from 'node:crypto'
@@ -10,7 +11,8 @@ import type { CheckRequest } from './heartbeats.ts'
 import type { UnitOwner } from './unit-owner.ts'
 import type { SendRound } from './unit-rounds.ts'
 
-type Phase = 'preparing' | 'awaiting comparison' | 'sending rounds' | 'backing up' | 'checking' | 'stopped'
+type Phase =
+  'preparing' | 'awaiting comparison' | 'sending rounds' | 'comparing' | 'backing up' | 'checking' | 'stopped'
 
 /** After `up` or a takeover, the standby needs a moment. */
 const readinessTimeout: Millis = 20_000
@@ -43,6 +45,8 @@ export class Handover {
   get progress(): string {
     const standby = this.#standby
     if (this.#phase === 'awaiting comparison') return `${standby} is comparing its old data, while the services run`
+    if (this.#phase === 'comparing')
+      return `comparing the changed files with the mirror on ${standby} while the services run`
     if (this.#phase === 'checking') return `checking ${standby}`
     if (this.#phase !== 'sending rounds') return ''
     const { loss = 0, backlog } = this.#owner.rounds?.state ?? {}
@@ -85,7 +89,7 @@ export class Handover {
     let description: Promise<void> | undefined
     await owner
       .whileStopped(async () => {
-        const lastRound = hasMirror ? await sendRound?.() : undefined
+        const lastRound = hasMirror ? (await sendRound?.({ isThorough: true }))?.id : undefined
         // The standby need not wait for this work, but a shutdown and the next round must.
         description = lastRound === undefined ? undefined : this.#describe(lastRound)
         const outdatedCounter = usesBackup ? await owner.backUp() : undefined
@@ -107,14 +111,23 @@ export class Handover {
   async #catchUp(sendRound: SendRound | undefined): Promise<boolean> {
     this.#enter('awaiting comparison')
     await this.#until(() => !this.#owner.peerState.isComparing)
-    for (let count = 1, duration = Infinity; sendRound && count <= roundsMax && duration > shortRound; count++) {
+    if (sendRound === undefined) return false
+    // At a shutdown, the former owner compares its data afterwards.
+    let comparesAll = this.#deadline === Infinity
+    for (let count = 1, duration = Infinity; count <= roundsMax && duration > shortRound; count++) {
       this.#enter('sending rounds')
       const start = this.#clock()
       // The unit reports why a round has failed.
-      if ((await sendRound().catch(() => undefined)) === undefined) return false
+      let round = await sendRound({ isThorough: true, comparesAll }).catch(() => undefined)
+      while (comparesAll && round?.isComparing) {
+        this.#enter('comparing')
+        round = await sendRound({ comparesAll }).catch(() => undefined)
+      }
+      if (round === undefined) return false
+      comparesAll = false
       duration = this.#clock() - start
     }
-    return sendRound !== undefined
+    return true
   }
 
   /** A standby of release 0.9.0 ignores the request, so the results of its regular checks count. */

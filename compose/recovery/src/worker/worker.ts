@@ -172,6 +172,11 @@ export class RecoveryWorker {
     return sender.send(request)
   }
 
+  /** False only if tracking shows that the mirror still has the present data. */
+  mayHaveChanges(project: string): boolean {
+    return this.#senders.get(project)?.mayHaveChanges ?? true
+  }
+
   roundProgress(project: string): TransferProgress {
     return this.#senders.get(project)?.progress ?? { waiting: 0, delivered: 0 }
   }
