@@ -6,9 +6,10 @@ import { AsyncLocalStorage } from 'node:async_hooks'
 import childProcess from 'node:child_process'
 import fs from 'node:fs'
 import { syncBuiltinESMExports } from 'node:module'
+import { ProgramPool } from 'rollcall-recovery/system/program-pool'
 
 export interface FileOperation {
-  /** Of a function in `node:fs` or `node:child_process`, without `Sync`. */
+  /** Of a function in `node:fs` or `node:child_process`, without `Sync`. A request to a running program counts as `spawn`. */
   name: string
   args: unknown[]
   /** False if the operation only reads. */
@@ -58,6 +59,8 @@ export function pathsOf({ name, args }: FileOperation): string[] {
 export function watchFileOperations(): () => void {
   const undoings = [
     followDescriptors(),
+    hidePooledStarts(),
+    watch(ProgramPool.prototype, 'ask', 'spawn', true),
     ...[...reading, ...changing].map((name) => watch(fs, `${name}Sync`, name, !reading.includes(name))),
     watch(fs, 'fdatasync', 'fdatasync', true),
     watch(fs.promises, 'open', 'open', true),
@@ -86,9 +89,19 @@ function followDescriptors(): () => void {
   return () => void Object.assign(fs, { openSync, closeSync })
 }
 
+/** Whether a request starts a program depends on earlier tests, and must not change the operations of a seed. */
+function hidePooledStarts(): () => void {
+  const { ask } = ProgramPool.prototype
+  ProgramPool.prototype.ask = function (...args) {
+    return current.run(undefined, () => ask.apply(this, args))
+  }
+  return () => void Object.assign(ProgramPool.prototype, { ask })
+}
+
 function watch(module: object, key: string, name: string, isChange: boolean): () => void {
-  const real = Reflect.get(module, key)
-  Reflect.set(module, key, (...args: unknown[]) => {
+  const original = Reflect.get(module, key)
+  Reflect.set(module, key, function (this: unknown, ...args: unknown[]) {
+    const real = original.bind(this)
     const caller = current.getStore()
     if (caller === undefined) return real(...args)
     const wasHealthy = !caller.isStopped && !caller.isDiskFull
@@ -107,5 +120,5 @@ function watch(module: object, key: string, name: string, isChange: boolean): ()
     if (name === 'mkdir' && fs.existsSync(file as string)) return real(...args)
     throw Object.assign(new Error(`ENOSPC: no space left on device, ${name}`), { code: 'ENOSPC' })
   })
-  return () => Reflect.set(module, key, real)
+  return () => Reflect.set(module, key, original)
 }

@@ -1,11 +1,12 @@
 /** Runs the system's programs. */
-import { spawn } from 'node:child_process'
+import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { readdirSync, type StatsFs, statfsSync } from 'node:fs'
 import { open } from 'node:fs/promises'
 import { Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { isWithin, toBuffer, toBytes } from 'rollcall-core/files/byte-paths'
+import { isTurnOver, nextTurn } from './turns.ts'
 
 interface ProgramOptions {
   cwd?: string
@@ -32,6 +33,8 @@ export async function runProgram(
   words: readonly string[],
   { cwd, input = [], signal }: ProgramOptions = {},
 ): Promise<Buffer> {
+  // The start of a program blocks this thread.
+  if (isTurnOver()) await nextTurn()
   signal?.throwIfAborted()
   const [program = '', ...args] = words
   const child = spawn(program, args, { cwd, detached: true, env: { ...process.env, LC_ALL: 'C' } })
@@ -53,15 +56,21 @@ export async function runProgram(
   signal?.removeEventListener('abort', kill)
   signal?.throwIfAborted()
   if (closing.status === 'rejected') throw closing.reason
-  if (child.exitCode !== 0)
-    throw new ProgramFailure(
-      (/.*(No space left|quota exceeded).*/.exec(message) ?? /.+/.exec(message))?.[0] ??
-        `${program} ended with ${child.signalCode ?? `status ${child.exitCode}`}`,
-      Buffer.concat(chunks),
-    )
+  if (child.exitCode !== 0) throw failureOf(program, child, message, Buffer.concat(chunks))
   // A program that needs no input may exit before its input is closed.
   if (feeding.status === 'rejected' && !Array.isArray(input)) throw feeding.reason
   return Buffer.concat(chunks)
+}
+
+/** @param message the error output of the program, which has ended */
+export function failureOf(
+  program: string,
+  { signalCode, exitCode }: ChildProcess,
+  message: string,
+  output: Buffer = Buffer.alloc(0),
+): ProgramFailure {
+  const line = (/.*(No space left|quota exceeded).*/.exec(message) ?? /.+/.exec(message))?.[0]
+  return new ProgramFailure(line ?? `${program} ended with ${signalCode ?? `status ${exitCode}`}`, output)
 }
 
 export async function removePaths(paths: readonly string[]): Promise<void> {

@@ -1,9 +1,10 @@
 /**
  * The system calls for files that Node lacks: extended attributes, exact times, devices and holes. Perl, which every Debian image has, makes
- * a list of these calls in one run. Paths are strings of bytes, and no call follows a symbolic link at the end of its path.
+ * these calls, and keeps running between them. Paths are strings of bytes, and no call follows a symbolic link at the end of its path.
  */
 import { toBuffer } from 'rollcall-core/files/byte-paths'
-import { runProgram } from '../system/programs.ts'
+import { ProgramPool } from '../system/program-pool.ts'
+import { isTurnOver, nextTurn } from '../system/turns.ts'
 
 /**
  * Extended attributes have the form `NAME=VALUE,…`, with hexadecimal names and values, in the order of the names.
@@ -90,19 +91,29 @@ my %calls = (
   },
 );
 while (my $line = <STDIN>) {
+  if ($line eq "\n") {
+    local $| = 1;
+    print "\n";
+    next;
+  }
   my ($name, $hexadecimalPath, @arguments) = split ' ', $line;
   $path = pack 'H*', $hexadecimalPath;
   $isOffer = $name eq 'offer';
   print $calls{$isOffer ? 'write' : $name}->(@arguments), "\n";
 }`
 
+const numbers = callNumbers[process.arch]
+const pool = new ProgramPool(['perl', '-e', program, ...(numbers ?? []).map(String)])
+
 /** No argument but the path may contain white space. @returns the result of each call @throws ProgramFailure */
 export async function systemCalls(calls: readonly SystemCall[], signal?: AbortSignal): Promise<string[]> {
   if (calls.length === 0) return []
-  const numbers = callNumbers[process.arch]
   if (numbers === undefined) throw new Error(`this host's processor is ${process.arch}; expected x64 or arm64`)
-  const lines = calls.map(([name, path, ...args]) => `${name} ${toBuffer(path).toString('hex')} ${args.join(' ')}\n`)
-  const input = [Buffer.from(lines.join(''))]
-  const output = await runProgram(['perl', '-e', program, ...numbers.map(String)], { input, signal })
-  return `${output}`.split('\n', calls.length)
+  const lines = calls.map(([name, path, ...args]) => `${name} ${toBuffer(path).toString('hex')} ${args.join(' ')}`)
+  // Other work must not take the process that was prepared for a pause.
+  if (isTurnOver()) await nextTurn()
+  return pool.ask(lines, signal)
 }
+
+/** Call before a pause, so that the pause starts no program. */
+export const prepareSystemCalls = (): Promise<void> => pool.prepare()
