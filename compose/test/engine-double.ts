@@ -68,7 +68,10 @@ export class EngineDouble {
   archiveOf = (_container: ContainerDouble, _path: string): Readable | undefined => undefined
   /** Returns the output of `docker exec`. */
   execute = (_command: string[]): string => ''
-  readonly #commands: string[][] = []
+  /** Returns the exit status of a detached `docker exec`, or null while that command runs. */
+  exitStatusOf = (_command: string[], container: ContainerDouble): number | null => (container.isReady ? 0 : 1)
+  /** The commands of `docker exec`, by their IDs. */
+  readonly execs: { command: string[]; container: ContainerDouble; isStarted: boolean }[] = []
   /** Where Docker keeps the files of a volume. */
   volumePath = (name: string): string => `/volumes/${name}`
   /** Whether a client waits for a response of the container. */
@@ -238,7 +241,7 @@ export class EngineDouble {
     const container = kind === 'containers' && this.find(reference)
     if (container === this.#unsaved) this.#unsaved = undefined
     if (container) return this.#respondFor(container, `${method} /${action}`, query, body)
-    if (kind === 'exec' && action === 'start') return [200, streamOf(this.execute(this.#commands[Number(reference)]!))]
+    if (kind === 'exec') return this.#respondForExec(Number(reference), action, body)
     if (kind === 'volumes' && this.volumes.has(reference))
       return method === 'DELETE' ? this.#removeVolume(reference) : [200, this.volumes.get(reference)]
     const network = kind === 'networks' && this.networks.find(({ Id, Name }) => [Id, Name].includes(reference))
@@ -268,7 +271,8 @@ export class EngineDouble {
       }
       case 'POST /exec':
         if (!container.isRunning) return failure(409, 'the container is not running')
-        return [201, { Id: `${this.#commands.push((body as { Cmd: string[] }).Cmd) - 1}` }]
+        this.execs.push({ command: (body as { Cmd: string[] }).Cmd, container, isStarted: false })
+        return [201, { Id: `${this.execs.length - 1}` }]
       case 'POST /start':
         return container.isRunning ? [304] : this.#startIfPossible(container)
       case 'POST /restart':
@@ -306,6 +310,17 @@ export class EngineDouble {
       default:
         return failure(404, 'not found')
     }
+  }
+
+  #respondForExec(id: number, action: string, body: object): Reply {
+    const exec = this.execs[id]
+    if (exec === undefined) return failure(404, 'no such exec instance')
+    if (action === 'start') {
+      exec.isStarted = true
+      return (body as { Detach?: boolean }).Detach ? [200] : [200, streamOf(this.execute(exec.command))]
+    }
+    const ExitCode = exec.isStarted ? this.exitStatusOf(exec.command, exec.container) : null
+    return [200, { Running: exec.isStarted && ExitCode === null, ExitCode }]
   }
 
   #nameConflict(query: URLSearchParams): Reply | undefined {

@@ -90,6 +90,22 @@ describe('the unit with the data of a project', function () {
     assert.deepEqual(bench.starts, ['db', 'worker', 'web', 'front'])
   })
 
+  for (const kind of ['takeover', 'handover'])
+    it(`starts the dependents in a ${kind} as soon as the health check passes, without Docker's verdict`, async () => {
+      const db = { keys: { healthcheck: { test: ['CMD', 'true'] }, environment: { READY_AFTER: '300' } } }
+      await bench.protect(site({ db, web: { keys: { depends_on: { db: { condition: 'service_healthy' } } } } }))
+      const engine = bench.engineOf('host2')
+      bench.clock.after = () => {}
+      if (kind === 'takeover') bench.cutPower('host1')
+      else await bench.during(bench.processes.get('host1')!.process.failovers.handOverUnit(`shop.${dataUnit}`))
+      await bench.pass(kind === 'takeover' ? 25 : 5)
+      assert.ok(bench.starts.includes('db'))
+      assert.ok(!bench.starts.includes('web'))
+      engine.exitStatusOf = () => 0
+      await bench.pass(2)
+      assert.ok(bench.starts.includes('web'))
+    })
+
   it('ignores a backup of which only a part has arrived', async () => {
     await bench.protect()
     breakRounds()

@@ -13,7 +13,7 @@ const adapters = [
   /^registry\/src\/(cli|daemon|config|client\/node)\//,
   // Runs in browsers.
   /^registry\/src\/web\/browser\//,
-  /^registrator\/src\/(docker\/(docker|socket-proxy)|notices\/host-watch)\.ts$/,
+  /^registrator\/src\/(docker\/(docker|early-passes|socket-proxy)|notices\/host-watch)\.ts$/,
   /^registrator\/src\/network\/(container-exec|docker-network|firewall\/lease-holder|host-tools|interface-monitor|network-command|network-process|packet-probe|paths\/(neighbours|path-monitor)|placeholder-container|names\/(name-listener|peer-query)|containers\/docker-containers)\.ts$/,
   /^registrator\/src\/starter\//,
   /^registrator\/src\/entry\/(?!active-host|floating\/keepalived-config)/,

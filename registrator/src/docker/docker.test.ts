@@ -2,11 +2,12 @@ import assert from 'node:assert/strict'
 import { closeSync, openSync, rmSync, writeFileSync } from 'node:fs'
 import type { ServerResponse } from 'node:http'
 import { join } from 'node:path'
+import { earlyPassCommand } from 'registry/container-marks'
 import { mentioning } from '../../../test/mentions.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
 import { certificates, DaemonDouble } from '../../test/daemon-double.ts'
 import { dockerEngine, isStaleSocket, withAdvice } from './docker.ts'
-import { type Engine, InspectError } from './engine.ts'
+import { type Engine, InspectError, type Subscription } from './engine.ts'
 
 /** O_PATH, which Node has no name for. */
 const pathOnly = 0o10000000
@@ -109,6 +110,50 @@ describe('dockerEngine', () => {
     } finally {
       await secure.stop()
     }
+  })
+
+  describe('after a takeover has seen a health check pass', () => {
+    let changes: string[]
+    let subscription: Subscription
+    const status = async () => (await engine.inspect(daemon.container.Id))?.health?.status
+
+    async function announce(lifetime: number): Promise<void> {
+      const { Id, State } = daemon.container
+      const Action = `exec_create: ${earlyPassCommand} ${State.StartedAt} ${lifetime}`
+      daemon.events?.write(`${JSON.stringify({ Type: 'container', Action, Actor: { ID: Id } })}\n`)
+      await until(() => changes.includes(Id))
+    }
+
+    beforeEach(async () => {
+      changes = []
+      daemon.container.State.StartedAt = '2027-01-01T00:00:00.5Z'
+      daemon.container.State.Health = { Status: 'starting' }
+      subscription = await engine.subscribe(
+        (id) => changes.push(id),
+        () => {},
+      )
+    })
+    afterEach(() => subscription.close())
+
+    it('counts the container as healthy, until Docker has a verdict', async () => {
+      assert.equal(await status(), 'starting')
+      await announce(60_000)
+      assert.equal(await status(), 'healthy')
+      daemon.container.State.Health = { Status: 'unhealthy' }
+      assert.equal(await status(), 'unhealthy')
+    })
+
+    it('does not trust that result after a restart of the container', async () => {
+      await announce(60_000)
+      daemon.container.State.StartedAt = '2030-01-01T00:00:00Z'
+      assert.equal(await status(), 'starting')
+    })
+
+    it("reports a change when Docker's own check has not confirmed that result in time", async () => {
+      await announce(1)
+      await until(() => changes.length === 2)
+      assert.equal(await status(), 'starting')
+    })
   })
 
   it('refuses what is no place of an engine', () => {

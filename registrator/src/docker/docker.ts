@@ -12,6 +12,7 @@ import Docker from 'dockerode'
 import type { Millis } from 'registry/model'
 import { partLabels } from 'registry/spanning-networks'
 import { type Container, containerFromInspect, type InspectResponse, type Protocol } from './container.ts'
+import { EarlyPasses, earlyPassEvent } from './early-passes.ts'
 import {
   type ContainerSummary,
   type Engine,
@@ -36,7 +37,7 @@ const sockets = ['/tmp/docker.sock', '/var/run/docker.sock']
 const events = {
   type: ['container', 'network', 'service'],
   event: [
-    ...['start', 'kill', 'die', 'stop', 'pause', 'unpause', 'health_status'],
+    ...['start', 'kill', 'die', 'stop', 'pause', 'unpause', 'health_status', earlyPassEvent],
     ...['rename', 'destroy', 'update', 'connect', 'disconnect'],
   ],
 }
@@ -54,6 +55,7 @@ export function dockerEngine(
 ): Engine {
   const address = engineAddressOf(host)
   const docker = dockerAt(address)
+  const earlyPasses = new EarlyPasses()
   const inTime = <T>(call: Call<T>) => withDeadline(deadline, call)
   /** The network may have been removed since, and a proxy may refuse the request. */
   async function spansHosts(networkId: string): Promise<boolean> {
@@ -105,6 +107,8 @@ export function dockerEngine(
       try {
         const inspected = await inTime((abortSignal) => docker.getContainer(id).inspect({ abortSignal }))
         const container = containerFromInspect(inspected as unknown as InspectResponse)
+        const { health, startedAt } = container
+        if (health) health.status = earlyPasses.statusOf(container.id, startedAt, health.status)
         if (container.published.length > 0 && isDeployedSite(container.labels))
           for (const network of container.networks) network.spansHosts = await spansHosts(network.id)
         return container
@@ -140,8 +144,11 @@ export function dockerEngine(
       stream.on('data', (text: string) => {
         const lines = (partialLine + text).split('\n')
         partialLine = lines.pop() ?? ''
-        for (const event of lines.filter((line) => line.trim() !== '').map(parseEvent))
-          if (event !== undefined) onChange(event.id, event.signal, event.exitCode, event.isStop)
+        for (const event of lines.filter((line) => line.trim() !== '').map(parseEvent)) {
+          if (event === undefined) continue
+          earlyPasses.note(event.id, event.action, () => onChange(event.id))
+          onChange(event.id, event.signal, event.exitCode, event.isStop)
+        }
       })
       stream.on('error', (error: Error) => end(error))
       stream.on('end', () => end(new Error('the event stream ended')))
@@ -275,7 +282,7 @@ function dockerAt(address: EngineAddress): Docker {
 /** The container or swarm service that an event is about. Network events name the container in their attributes. */
 function parseEvent(
   line: string,
-): { id: string; signal?: number | undefined; exitCode?: number; isStop?: true } | undefined {
+): { id: string; action: string; signal?: number | undefined; exitCode?: number; isStop?: true } | undefined {
   type Attributes = { container?: string; signal?: string; exitCode?: string }
   let event: { Type?: string; Action?: string; Actor?: { ID?: string; Attributes?: Attributes } }
   try {
@@ -288,6 +295,7 @@ function parseEvent(
   if (id === undefined) return undefined
   return {
     id,
+    action: event.Action ?? '',
     // Check the action too: the attributes include the container's labels, which may have the same names.
     ...(event.Action === 'kill' && signal !== undefined ? { signal: signalNumber(signal) } : {}),
     ...(event.Action === 'die' && exitCode !== undefined ? { exitCode: Number(exitCode) } : {}),

@@ -47,6 +47,11 @@ export const drainingOutput = 'The container is being stopped'
 export const startingOutput = "Docker's HEALTHCHECK has not passed yet"
 /** The cause of the event when a container's HEALTHCHECK passes for the first time. */
 export const startedCause = "Docker's HEALTHCHECK has passed for the first time"
+/**
+ * How a takeover announces that a container has passed its HEALTHCHECK before Docker has run that check: it creates an exec with this
+ * command, and never starts it. The arguments are the container's `StartedAt`, and the milliseconds for which the result holds.
+ */
+export const earlyPassCommand = 'rollcall-health-check-passed'
 /** The output of "Docker" while the container may have another address or port than the registration says. */
 export const unconfirmedOutput = 'The registrator has not seen this container since Docker or its host stopped'
 

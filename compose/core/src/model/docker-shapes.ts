@@ -100,7 +100,16 @@ export interface ContainerDetails {
     /** From the request, or else from the image. */
     User?: string
     Tty?: boolean
-    Healthcheck?: { Test?: string[] | null; Interval?: number; Retries?: number } | null
+    /** For `CMD-SHELL`. */
+    Shell?: string[] | null
+    /** From the request and the image. Times are in nanoseconds, and 0 means Docker's default. */
+    Healthcheck?: {
+      Test?: string[] | null
+      Interval?: number
+      StartInterval?: number
+      Timeout?: number
+      Retries?: number
+    } | null
     ExposedPorts?: object | null
     StopTimeout?: number | null
   }

@@ -24,6 +24,7 @@ const steps = {
   // The steps of the owner.
   start: { purpose: 'start', interval: 0, retryInterval: 5000 },
   resume: { purpose: 'resume', interval: 1000, retryInterval: 5000 },
+  checkHealth: { purpose: 'run a health check', interval: 0, retryInterval: 1000 },
   listHosts: { purpose: 'list the hosts', interval: 5000 },
   backUp: { purpose: 'back up', interval: 0, retryInterval: 60_000 },
   sendRound: { purpose: 'send a round', interval: 0 },

@@ -233,8 +233,14 @@ export class FailoverUnit {
     const { plan, key, containers, steps } = this.#parts
     if (plan.isExclusive && !this.#canFence) steps.attempt('checkKernel', () => this.#checkKernel())
     steps.attempt('inspect', () => containers.inspect())
+    if (containers.awaitsHealth) steps.attempt('checkHealth', () => this.#checkHealth())
     if (wantsRead) steps.attempt('readKey', () => key.read())
     watchOldData(this.#context.host, this.#parts)
+  }
+
+  async #checkHealth(): Promise<void> {
+    const { containers, services } = this.#parts
+    if (await containers.checkHealth()) services.wake()
   }
 
   /** The fence of a standby or of an unarmed owner never expires, so setting that fence does not reveal an old kernel. */

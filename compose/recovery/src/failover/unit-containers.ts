@@ -11,6 +11,7 @@ import type { Facts } from 'rollcall-core/model/failover/ownership-machine'
 import { composeIdentity, projectLabel, takeoverLabel } from 'rollcall-core/model/labels'
 import { union } from 'rollcall-core/model/lists'
 import type { UnitState } from '../host/failover-files.ts'
+import { EarlyHealthCheck } from './early-health-check.ts'
 import type { FailoverContext } from './failover-context.ts'
 import { restoreTags } from './placeholder.ts'
 
@@ -53,6 +54,8 @@ export class UnitContainers {
   readonly #stoppedSince = new Map<string, Millis>()
   /** The progress of `start`, by ID. */
   readonly #starts = new Map<string, { at: Millis; isDone: boolean }>()
+  /** For the containers that `start` has started, by ID. */
+  readonly #healthChecks = new Map<string, EarlyHealthCheck>()
 
   /** @param isRestart whether an earlier process has recorded which containers ran */
   constructor(context: FailoverContext, plan: FailoverPlan, state: UnitState, isRestart: boolean) {
@@ -159,6 +162,19 @@ export class UnitContainers {
     this.status = ids.length > 0 ? 'running' : 'missing'
     this.#stoppedSince.clear()
     this.#starts.clear()
+    for (const id of this.#healthChecks.keys()) if (!ids.includes(id)) this.#healthChecks.delete(id)
+  }
+
+  /** Whether `checkHealth` has work. */
+  get awaitsHealth(): boolean {
+    return this.#healthChecks.values().some(({ hasEnded }) => !hasEnded)
+  }
+
+  /** Call several times a second. @returns whether a health check has just passed */
+  async checkHealth(): Promise<boolean> {
+    const results = await Promise.allSettled([...this.#healthChecks.values()].map((check) => check.step()))
+    for (const result of results) if (result.status === 'rejected') throw result.reason
+    return results.some((result) => result.status === 'fulfilled' && result.value)
   }
 
   /**
@@ -187,6 +203,7 @@ export class UnitContainers {
           log('error', `cannot start ${nameOf(each)}, retrying: ${error.message}`)
         })
         progress.isDone = true
+        if (each.Config.Healthcheck) this.#healthChecks.set(each.Id, new EarlyHealthCheck(this.#context, each.Id))
       }),
     )
     for (const result of results) if (result.status === 'rejected') throw result.reason
@@ -239,7 +256,9 @@ export class UnitContainers {
       return condition !== undefined && pending.indexOf(dependency) < pending.indexOf(dependent)
     const { Running, Health } = dependency.State
     const waited = this.#context.clock() - (this.#starts.get(dependency.Id)?.at ?? -Infinity)
-    return condition === 'healthy' && Running && (Health?.Status ?? 'healthy') !== 'healthy' && waited < healthTimeout
+    const isHealthy =
+      (Health?.Status ?? 'healthy') === 'healthy' || this.#healthChecks.get(dependency.Id)?.vouchesFor(dependency)
+    return condition === 'healthy' && Running && !isHealthy && waited < healthTimeout
   }
 
   #conditionOf(dependent: ContainerDetails, dependency: ContainerDetails): string | undefined {

@@ -5,6 +5,7 @@ import type Docker from 'dockerode'
 import type { Millis } from 'registry/model'
 import { nameserversLabel } from 'registry/spanning-networks'
 import { dockerAtHost, ignoreNotFound } from '../../docker/docker.ts'
+import { EarlyPasses, earlyPassEvent } from '../../docker/early-passes.ts'
 import { networkName } from '../../docker/private-address.ts'
 import { partOf } from '../spanning/local-parts.ts'
 import { type HostPorts, hostPortsOf } from './host-ports.ts'
@@ -29,12 +30,16 @@ type Inspection = { layout: string; fingerprint: string; container: InspectedCon
 const requestTimeout: Millis = 10_000
 const events = {
   type: ['container', 'network'],
-  event: ['create', 'start', 'die', 'destroy', 'rename', 'connect', 'disconnect', 'health_status', 'pause', 'unpause'],
+  event: [
+    ...['create', 'start', 'die', 'destroy', 'rename', 'connect', 'disconnect'],
+    ...['health_status', earlyPassEvent, 'pause', 'unpause'],
+  ],
 }
 
 export class DockerContainers {
   readonly #docker: Docker
   #inspected = new Map<string, Inspection>()
+  readonly #earlyPasses = new EarlyPasses()
   #isSubscribed = false
   #operations = 0
   /** Undefined until it has been read from the running daemon. */
@@ -57,7 +62,8 @@ export class DockerContainers {
     this.#isSubscribed = true
     createInterface(stream)
       .on('line', async (line) => {
-        const { containerId, isOfNetwork } = readEvent(line)
+        const { containerId, isOfNetwork, action = '' } = readEvent(line)
+        if (containerId !== undefined) this.#earlyPasses.note(containerId, action, () => onChange(containerId))
         onChange(containerId)
         if (!isOfNetwork || containerId === undefined) return
         // Docker reports a connection before its list of containers shows it. Inspecting waits until the operation has ended.
@@ -89,7 +95,8 @@ export class DockerContainers {
       const isListed = projects.includes(Labels?.['com.docker.compose.project'] ?? '')
       const isDeployed = Labels?.[nameserversLabel] !== undefined || spanning.some((name) => name in attached)
       if (!isListed && !isDeployed && !attached[networkName]?.IPAddress) continue
-      const fingerprint = JSON.stringify([Names, State, Status.endsWith('(healthy)'), NetworkSettings])
+      const health = [/\((un)?healthy\)$/.exec(Status)?.[0], this.#earlyPasses.runOf(Id)]
+      const fingerprint = JSON.stringify([Names, State, health, NetworkSettings])
       const layout = JSON.stringify([Names, Object.keys(attached)])
       const known = this.#inspected.get(Id)
       let container = known?.fingerprint === fingerprint ? known.container : undefined
@@ -118,7 +125,8 @@ export class DockerContainers {
     const inspected = await this.#docker.getContainer(id).inspect({ abortSignal: AbortSignal.timeout(requestTimeout) })
     const { Id, Name, Config, HostConfig, NetworkSettings = null } = inspected as InspectedContainer
     const { Running, Status, StartedAt, Health } = inspected.State
-    const State = { Running, Status, startedAt: Date.parse(StartedAt) || 0, health: Health?.Status }
+    const health = this.#earlyPasses.statusOf(Id, StartedAt, Health?.Status)
+    const State = { Running, Status, startedAt: Date.parse(StartedAt) || 0, health }
     const Mounts = (inspected.Mounts ?? []).map(({ Type, Source, RW }) => ({ Type, Source, RW }))
     const { Dns = null, DnsOptions = null, DnsSearch = null, PortBindings = null } = HostConfig
     // Keeps only these fields: the rest has the environment, with its secrets.
@@ -133,11 +141,11 @@ export async function usesNftables(docker: Docker): Promise<boolean> {
   return FirewallBackend?.Driver.startsWith('nftables') === true
 }
 
-function readEvent(line: string): { containerId?: string; isOfNetwork?: boolean } {
+function readEvent(line: string): { containerId?: string; isOfNetwork?: boolean; action?: string } {
   try {
-    const { Type, Actor } = JSON.parse(line)
+    const { Type, Action, Actor } = JSON.parse(line)
     return Type === 'container'
-      ? { containerId: Actor.ID }
+      ? { containerId: Actor.ID, action: Action }
       : { containerId: Actor.Attributes.container, isOfNetwork: true }
   } catch {
     return {}
