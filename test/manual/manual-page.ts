@@ -69,6 +69,7 @@ const varying: [RegExp, string][] = [
   [/\b10\.210\.\d+\.\d+\b/g, 'CONTAINER'],
   [/(?<=\.\d+:)[3-6]\d{4}\b/g, 'PORT'],
   [/\b\d+(?:\.\d+)? ?(?:µs|ms|s|m|h|min|seconds?|minutes?|hours?|days?)(?: ago)?\b/g, 'DURATION'],
+  [/(?<=\()\d+(?= if cut off\))/g, 'DURATION'],
   [/\ba (?:second|minute)(?: ago)?\b/g, 'DURATION'],
   [/\b\d+(?:\.\d+)? ?(?:bytes|B|kB|KB|MB|KiB|MiB)\b/g, 'SIZE'],
   // The example counter also counts the site checks.

@@ -12,6 +12,7 @@ import {
   type HostLossShape,
   hasManyProjects,
   lossAnswer,
+  mirrorMethods,
   type OverviewShape,
   otherProjectCaveats,
   type ProjectLineShape,
@@ -68,7 +69,7 @@ export function overviewLines(
     ...section('Sites', sitesAnswer(overview), rows.sites),
     ...section('Host loss', survivalAnswer(overview), rows.losses, [
       ...survivalAdvice(overview),
-      ...caveats.map((each) => `${each}.`),
+      ...[...mirrorMethods(overview), ...caveats].map((each) => `${each}.`),
     ]),
     ...section('Backups', { ...backups, Text: `${backups.Text} ${ago(backups.At, Time)}`.trim() }, rows.backups),
   ]

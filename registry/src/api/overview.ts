@@ -4,7 +4,7 @@
  */
 import { count, shortened } from '../lib/counts.ts'
 import type { Millis } from '../model.ts'
-import { backlogText, lossDurationText, type MirrorBacklog } from './ownership.ts'
+import { backlogText, type MirrorBacklog, mirrorLossText } from './ownership.ts'
 import type { ProjectStatus } from './project-shapes.ts'
 
 export interface OverviewShape {
@@ -32,11 +32,16 @@ export interface ProjectLineShape extends Answer {
   StandbysReady: boolean
   /** Only while much data waits for the standby's mirror. */
   Backlog?: BacklogShape
-  /** The writes that the loss of a host may cost, such as `35 seconds` or `since the backup`; '' without data. */
+  /** Absent without a mirror, and until its first round has ended. */
+  Mirror?: MirrorShape
+  /** The writes that the loss of a host may cost, such as `3 seconds (18 if cut off)` or `since the backup`; '' without data. */
   PossibleLoss: string
   /** The newest backup of the service whose backup is oldest, in RFC 3339; '' if a service has none. Absent without data. */
   BackupAt?: string | undefined
 }
+
+/** How the rounds find the changes. `Reason` is a clause that tells why the kernel does not name them. */
+export type MirrorShape = { Method: 'tracking' } | { Method: 'reading'; Reason: string }
 
 export interface BacklogShape {
   Bytes: number
@@ -70,6 +75,8 @@ export interface RecoveryPromise {
   RecoverySeconds: number
   /** The writes of this time may be lost; 0 without data. */
   DataLossSeconds: number
+  /** The same, if the host stops at once, and is not only cut off. Absent unless a standby would start from a mirror. */
+  PowerCutLossSeconds?: number
 }
 
 export interface Answer {
@@ -182,8 +189,13 @@ export function recoveryPromise({ HostLosses }: OverviewShape): RecoveryPromise 
   const effects = HostLosses.flatMap(({ Effects }) => Effects).filter(({ Outcome }) => Outcome !== 'continues')
   if (effects.length === 0 || effects.some(({ RecoverySeconds }) => RecoverySeconds === undefined)) return undefined
   const worst = (field: keyof RecoveryPromise): number => Math.max(...effects.map((each) => each[field] ?? 0))
-  return { RecoverySeconds: worst('RecoverySeconds'), DataLossSeconds: worst('DataLossSeconds') }
+  const promise = { RecoverySeconds: worst('RecoverySeconds'), DataLossSeconds: worst('DataLossSeconds') }
+  if (effects.every(({ PowerCutLossSeconds }) => PowerCutLossSeconds === undefined)) return promise
+  return { ...promise, PowerCutLossSeconds: Math.max(...effects.map(powerCutSeconds)) }
 }
+
+const powerCutSeconds = ({ PowerCutLossSeconds, DataLossSeconds = 0 }: LossEffect): number =>
+  PowerCutLossSeconds ?? DataLossSeconds
 
 const minutesText = (minutes: number): string =>
   minutes <= 1 ? 'a minute' : minutes < 120 ? `${minutes} minutes` : `${Math.ceil(minutes / 60)} hours`
@@ -196,27 +208,27 @@ export const approximateTime = (time: Millis): string =>
 export const recoveryTimeText = (time: Millis, mayRestore: boolean): string =>
   `${approximateTime(time)}${mayRestore ? ' plus the time of a restore' : ''}`
 
-/** The loss is rounded up, except for the few seconds that every backup takes. */
-function roundedLoss({ DataLossSeconds = 0, FromMirror }: LossEffect): { seconds: number; text: string } {
-  if (FromMirror) return { seconds: DataLossSeconds, text: lossDurationText(DataLossSeconds * 1000) }
-  const minutes = Math.max(1, Math.ceil((DataLossSeconds - 15) / 60))
-  return { seconds: minutes * 60, text: minutesText(minutes) }
-}
+/** Rounds up, except for the few seconds that every backup takes. */
+const backupLossMinutes = ({ DataLossSeconds = 0 }: LossEffect): number =>
+  Math.max(1, Math.ceil((DataLossSeconds - 15) / 60))
 
 /** The greatest loss of writes in the takeovers among these effects; '' if none has data. */
-export function possibleLossText(effects: readonly LossEffect[]): string {
-  const [worst] = effects
-    .filter(({ DataLossSeconds = 0 }) => DataLossSeconds > 0)
-    .map(roundedLoss)
-    .sort((one, other) => other.seconds - one.seconds)
-  return worst?.text ?? ''
+export function possibleLossText(effects: readonly LossEffect[], place: 'sentence' | 'table'): string {
+  const withData = effects.filter(({ DataLossSeconds = 0 }) => DataLossSeconds > 0)
+  if (withData.length === 0) return ''
+  const mirrors = withData.filter(({ FromMirror }) => FromMirror)
+  const minutes = Math.max(0, ...withData.filter(({ FromMirror }) => !FromMirror).map(backupLossMinutes))
+  const cutOff = Math.max(0, ...mirrors.map(({ DataLossSeconds = 0 }) => DataLossSeconds)) * 1000
+  if (minutes * 60_000 >= cutOff) return `${minutesText(minutes)}${place === 'sentence' ? ' of writes' : ''}`
+  const powerCut = Math.max(minutes * 60, ...mirrors.map(powerCutSeconds)) * 1000
+  return mirrorLossText({ powerCut, cutOff }, place)
 }
 
 function promiseText({ RecoverySeconds }: RecoveryPromise, { HostLosses }: OverviewShape): string {
   const effects = HostLosses.flatMap(({ Effects }) => Effects)
-  const loss = possibleLossText(effects)
+  const loss = possibleLossText(effects, 'sentence')
   const mayRestore = effects.some(({ MayRestore }) => MayRestore)
-  return `in ${recoveryTimeText(RecoverySeconds * 1000, mayRestore)}${loss && `, and may lose ${loss} of writes`}`
+  return `in ${recoveryTimeText(RecoverySeconds * 1000, mayRestore)}${loss && `, and may lose ${loss}`}`
 }
 
 export function survivalAnswer(overview: OverviewShape): Answer {
@@ -257,6 +269,21 @@ export function survivalCaveats({ Uncertainty, OtherServices }: OverviewShape): 
   return OtherServices > 0
     ? [`For ${count(OtherServices, 'service')} outside projects, run "registry what-if" on any host`]
     : []
+}
+
+/** How the mirrors find the changes, in sentences. Projects with the same method and reason share a sentence. */
+export function mirrorMethods({ Projects = [], Takeovers = [] }: OverviewShape): string[] {
+  if (Takeovers.length > 0) return []
+  const mirrors = Projects.flatMap(({ Name, Mirror }) => (Mirror ? { Name, Mirror } : []))
+  const groups = Map.groupBy(mirrors, ({ Mirror }) => (Mirror.Method === 'reading' ? Mirror.Reason : undefined))
+  return [...groups].map(([reason, group]) => {
+    const names = shortened(group.map(({ Name }) => Name))
+    const subject = group.length === 1 ? `The mirror of ${names}` : `The mirrors of ${names}`
+    const ending = group.length === 1 ? 's' : ''
+    return reason === undefined
+      ? `${subject} track${ending} the changed blocks`
+      : `${subject} read${ending} changed files in full, because ${reason}`
+  })
 }
 
 const listedProjectsMax = 3

@@ -276,6 +276,23 @@ export const withSwappedHosts = (ownership: Ownership): Ownership => ({
 /** Rounds up, to seconds below two minutes. */
 export const lossDurationText = (loss: Millis): string => ageText(loss + (loss < 120_000 ? 999 : 59_999))
 
+/** For how long writes may be lost. */
+export interface MirrorLoss {
+  /** If the owner stops at once. */
+  powerCut: Millis
+  /** If the owner runs on without its network, until its fence closes. */
+  cutOff: Millis
+}
+
+/** Such as `3 seconds of writes (18 seconds if the host is only cut off)`, or in a table `3 seconds (18 if cut off)`. */
+export function mirrorLossText({ powerCut, cutOff }: MirrorLoss, place: 'sentence' | 'table'): string {
+  const lesser = lossDurationText(powerCut)
+  const greater = lossDurationText(cutOff)
+  if (place === 'sentence')
+    return `${lesser} of writes${lesser === greater ? '' : ` (${greater} if the host is only cut off)`}`
+  return lesser === greater ? lesser : `${lesser} (${greater.replace(' seconds', '')} if cut off)`
+}
+
 /** A sentence without a full stop. */
 export function lossText({ backupAt, loss, lostWrites }: Pick<Takeover, 'backupAt' | 'loss' | 'lostWrites'>): string {
   if (backupAt === 0) return 'The service has no data'

@@ -8,7 +8,7 @@ import { containerPhase } from '../api/container-meta.ts'
 import { catalogSpelling } from '../api/container-reports.ts'
 import { isOwnService } from '../api/entry-point.ts'
 import { recoveryTimeText } from '../api/overview.ts'
-import { lossDurationText } from '../api/ownership.ts'
+import { mirrorLossText } from '../api/ownership.ts'
 import { readNetworks } from '../api/spanning-networks.ts'
 import type { WhatIfShape } from '../api/what-if-shape.ts'
 import { ageText } from '../lib/age.ts'
@@ -260,7 +260,7 @@ function takeoverText(takeovers: readonly ExpectedTakeover[], now: Millis): Cons
     const mayRestore = mayRestoreBackup(service.ownership, at, now)
     const source =
       loss !== undefined
-        ? `the mirror${mayRestore ? ' or a newer backup' : ''}, and could lose ${lossDurationText(loss)} of writes`
+        ? `the mirror${mayRestore ? ' or a newer backup' : ''}, and could lose ${mirrorLossText(loss, 'sentence')}`
         : at > 0 && `a backup that is now ${ageText(now - at)} old`
     const data = source ? ` after ${recoveryTimeText(wait + start, mayRestore)}, from ${source}` : ''
     return {

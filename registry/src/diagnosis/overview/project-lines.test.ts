@@ -62,7 +62,7 @@ describe('the line of a project', () => {
     cluster.loseHost()
     assertMentions(lineOf(cluster.sites, 'blog'), 'host2 (not ready) | unknown')
     await cluster.finishTakeovers()
-    assertMentions(lineOf(cluster.sites, 'blog'), 'host3 (not ready) | 35 seconds')
+    assertMentions(lineOf(cluster.sites, 'blog'), 'host3 (not ready) | 20 seconds (35 if cut off)')
     cluster.sites.run('host1', 'blog', 'search', mounted('blog_index'))
     assert.doesNotMatch(lineOf(cluster.sites, 'blog'), /35 seconds/)
   })

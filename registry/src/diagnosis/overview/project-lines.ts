@@ -2,12 +2,21 @@
 import {
   type Answer,
   backlogShape,
+  type MirrorShape,
   type OverviewShape,
   type ProjectLineShape,
   possibleLossText,
   projectOverview,
 } from '../../api/overview.ts'
-import { currentBacklog, lossDurationText, publishesLoss } from '../../api/ownership.ts'
+import {
+  currentBacklog,
+  currentMirror,
+  type MirrorLoss,
+  type MirrorMethod,
+  mirrorLossText,
+  publishesLoss,
+} from '../../api/ownership.ts'
+import { shownText } from '../../api/secrets.ts'
 import type { Millis, NodeName } from '../../model.ts'
 import type { HostState } from '../cluster-state.ts'
 import { plainText } from '../plain-text.ts'
@@ -29,6 +38,7 @@ export function projectLine(
   const ownerships = services.flatMap(({ ownership }) => ownership ?? [])
   const standbys = ownerships.map(({ standby }) => plainText(standby)).filter((name) => name !== '')
   const backlog = ownerships.map(currentBacklog).find(Boolean)
+  const method = ownerships.map((each) => currentMirror(each)?.method).find(Boolean)
   return {
     Name: project.name,
     ...stateOf(project, overview, silent),
@@ -38,10 +48,14 @@ export function projectLine(
       ({ isArmed, reason, standby }) => isArmed && reason === '' && !silent.includes(standby),
     ),
     ...(backlog && { Backlog: backlogShape(backlog) }),
+    ...(method && { Mirror: mirrorShape(method) }),
     PossibleLoss: possibleLoss(overview, ownerships.length > 0, mirroredLosses(services, hosts, now)),
     BackupAt: overview.Backups.map(({ At }) => At).sort()[0],
   }
 }
+
+const mirrorShape = (method: MirrorMethod): MirrorShape =>
+  method.kind === 'tracking' ? { Method: 'tracking' } : { Method: 'reading', Reason: shownText(method.reason) }
 
 const rank = ({ ownership }: ProjectService): number => (ownership === undefined ? 0 : ownership.isDataUnit ? 2 : 1)
 
@@ -86,10 +100,10 @@ function mirroredLosses(
   services: readonly ProjectService[],
   hosts: readonly HostState[],
   now: Millis,
-): Map<string, Millis> {
+): Map<string, MirrorLoss> {
   const running = (name: NodeName): HostState | undefined =>
     hosts.find(({ node, isSilent }) => node.name === name && !isSilent)
-  const losses = new Map<string, Millis>()
+  const losses = new Map<string, MirrorLoss>()
   for (const { qualifiedName, ownership } of services) {
     if (ownership === undefined || !publishesLoss(ownership)) continue
     if (mirrorAge(ownership) === undefined || !running(ownership.standby)) continue
@@ -103,7 +117,7 @@ function mirroredLosses(
 function possibleLoss(
   { Backups, HostLosses, Uncertainty }: OverviewShape,
   hasFailover: boolean,
-  mirrored: ReadonlyMap<string, Millis>,
+  mirrored: ReadonlyMap<string, MirrorLoss>,
 ): string {
   if (Backups.length === 0) return ''
   if (Uncertainty !== '') return 'unknown'
@@ -113,9 +127,10 @@ function possibleLoss(
   )
   // A stopped member of a unit has no effect of its own, and shares the unit's mirror.
   const exposed = unprotected.filter(({ Service }) => effects.some(({ Subject }) => Subject === Service))
-  const promised = possibleLossText(effects)
+  const promised = possibleLossText(effects, 'table')
   if (exposed.length === 0 && promised !== '') return promised
-  if (Backups.every(({ Service }) => mirrored.has(Service))) return lossDurationText(Math.max(...mirrored.values()))
+  const [greatest] = [...mirrored.values()].sort((one, other) => other.cutOff - one.cutOff)
+  if (greatest && Backups.every(({ Service }) => mirrored.has(Service))) return mirrorLossText(greatest, 'table')
   if (unprotected.every(({ Status }) => Status === 'passing')) return 'since the backup'
   return !hasFailover && unprotected.some(({ At }) => At === '') ? 'all data' : 'unknown'
 }

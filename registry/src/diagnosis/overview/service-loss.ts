@@ -1,7 +1,7 @@
 /** What happens to one service of a project without one of its hosts. */
 import { newestBackupTime, overdueAt, recoveryService } from '../../api/backup-reports.ts'
 import { type LossEffect, type RecoveryPromise, recoveryTimeText } from '../../api/overview.ts'
-import { lossDurationText } from '../../api/ownership.ts'
+import { mirrorLossText } from '../../api/ownership.ts'
 import type { Millis, NodeName } from '../../model.ts'
 import type { HostState } from '../cluster-state.ts'
 import { backupCoverage, hasUploads } from '../projects/backup-coverage.ts'
@@ -66,8 +66,10 @@ function takeover(service: ProjectService, standby: HostState, { host, members, 
   const restart = `will restart on ${name} after ${recoveryTimeText(downtime, mayRestore)}`
   const loss = mirrorLoss(service.ownership, host, backupAt, now)
   if (loss !== undefined) {
-    const Text = `${restart}, from the mirror${mayRestore ? ' or a newer backup' : ''}, and may lose ${lossDurationText(loss)} of writes`
-    return { ...recovery, DataLossSeconds: Math.ceil(loss / 1000), FromMirror: true, Text }
+    const Text = `${restart}, from the mirror${mayRestore ? ' or a newer backup' : ''}, and may lose ${mirrorLossText(loss, 'sentence')}`
+    const DataLossSeconds = Math.ceil(loss.cutOff / 1000)
+    const PowerCutLossSeconds = Math.ceil(loss.powerCut / 1000)
+    return { ...recovery, DataLossSeconds, PowerCutLossSeconds, FromMirror: true, Text }
   }
   if (parts.length === 0) return { ...recovery, DataLossSeconds: 0, Text: `will restart on ${name}` }
   if (backupLoss === Infinity) return uncertain(`the standby ${name} may lack a usable backup`)

@@ -239,7 +239,7 @@ function repairedMirror(service: ProjectService, { owner, standby }: Ownership, 
     ...about(service, 'docker logs --tail 20 rollcall-recovery', standby),
     id: `repaired-mirror-${faultId(service)}`,
     since: problem.since,
-    title: `The daily check has found and repaired a difference in the mirror of ${service.qualifiedName} on ${standby}`,
+    title: `A comparison has found and repaired a difference in the mirror of ${service.qualifiedName} on ${standby}`,
     detail: `${owner} reports: ${causeOf(problem)}. If this happens again, check the disks of both hosts. This warning ends after a day.`,
   }
 }

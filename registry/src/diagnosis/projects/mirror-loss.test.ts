@@ -5,7 +5,7 @@ import { mounted } from '../../../test/reported-containers.ts'
 import { failingFor, ownMirrored } from '../../../test/web/sample-mirror.ts'
 import { minute, now, SampleSites } from '../../../test/web/sample-sites.ts'
 import { recoveryService } from '../../api/backup-reports.ts'
-import { type LossEffect, recoveryPromise, survivalAnswer } from '../../api/overview.ts'
+import { type LossEffect, mirrorMethods, recoveryPromise, survivalAnswer } from '../../api/overview.ts'
 import { overviewLines, standbyText } from '../../api/overview-text.ts'
 import type { MirrorState } from '../../api/ownership.ts'
 import { whatIfSteps } from '../what-if.ts'
@@ -31,19 +31,23 @@ const whatIf = (sites: SampleSites): string[] =>
     .Consequences.flatMap(({ Status, Text }) => (Text.includes('fail over') ? `${Status}: ${Text}` : []))
 
 describe('the possible loss of a unit with a mirror', () => {
-  it('is the measured age and the 15 seconds of the last promise', async () => {
+  it('is the measured age in a power cut, and 15 seconds more for a host that is cut off', async () => {
     const sites = await blog()
-    assert.deepEqual(recoveryPromise(sites.status().Overview!), { RecoverySeconds: 70, DataLossSeconds: 35 })
+    assert.deepEqual(recoveryPromise(sites.status().Overview!), {
+      RecoverySeconds: 70,
+      DataLossSeconds: 35,
+      PowerCutLossSeconds: 20,
+    })
     matchSnapshot([...overviewLines(sites.status()), ...whatIf(sites)])
   })
 
   it('is on the overview page', async () => {
     const sites = await blog()
-    assertMentions(await sites.read(''), '35 seconds of writes')
+    assertMentions(await sites.read(''), '20 seconds of writes (35 seconds if', '20 seconds (35 if cut off)')
   })
 
   it('is rounded up to minutes if it is long', async () => {
-    assertMentions(answerOf(await blog({ loss: 110_000 })), '3 minutes of writes')
+    assertMentions(answerOf(await blog({ loss: 110_000 })), '110 seconds of writes (3 minutes if')
   })
 
   it('needs no backup', async () => {
@@ -100,6 +104,7 @@ describe('the possible loss of a unit with a mirror', () => {
     const sites = await blog()
     sites.offer('host3', recoveryService, {}, 'critical')
     assert.deepEqual(lossOf(sites), { DataLossSeconds: 320, FromMirror: true })
+    assert.match(answerOf(sites), /6 minutes of writes$/)
   })
 
   it('counts in the answer only if no service with backups may lose more', async () => {
@@ -108,7 +113,13 @@ describe('the possible loss of a unit with a mirror', () => {
     sites.backUp('host2', { service: 'worker', target: 'host1', interval: 5 * minute })
     assertMentions(answerOf(sites), '5 minutes of writes')
     sites.backUp('host2', { service: 'worker', target: 'host1', interval: minute, at: now - 75_000 })
-    assertMentions(answerOf(sites), '70 seconds of writes')
+    assertMentions(answerOf(sites), '60 seconds of writes (70 seconds if')
+  })
+
+  it('is the greater figure alone in the reply of an agent that knows no other', async () => {
+    const overview = (await blog()).status().Overview!
+    for (const effect of overview.HostLosses.flatMap(({ Effects }) => Effects)) delete effect.PowerCutLossSeconds
+    assert.match(survivalAnswer(overview).Text, /35 seconds of writes$/)
   })
 })
 
@@ -133,6 +144,35 @@ describe('the data that waits for a standby', () => {
     const damaged = [null, 'much', { bytes: -1 }, { bytes: '1' }, { bytes: 1, duration: null }]
     for (const mirror of [...damaged.map((each) => ({ backlog: each as never })), { backlog, epoch: 0 }])
       assert.equal(standbyText(lineOf(await blog(mirror))), 'host2, host1')
+  })
+})
+
+describe('the method of a mirror', () => {
+  const reason = 'the volume blog_data is on XFS'
+  const mirrorOf = (sites: SampleSites) =>
+    sites.status().Overview!.Projects!.find(({ Name }) => Name === 'blog')!.Mirror
+
+  it('is in the status, in JSON and on the overview page, and a fallback is no problem', async () => {
+    const sites = await blog({ method: { kind: 'reading', reason } })
+    assert.deepEqual(mirrorOf(sites), { Method: 'reading', Reason: reason })
+    assertMentions(overviewLines(sites.status(), { project: 'blog' }).join(' ').replace(/\s+/g, ' '), reason)
+    assertMentions(await sites.read(''), reason)
+    assert.deepEqual(sites.status().Problems, (await blog()).status().Problems)
+  })
+
+  it('is said once for the projects that share it', async () => {
+    const overview = (await blog({ method: { kind: 'tracking' } })).status().Overview!
+    const line = overview.Projects!.find(({ Name }) => Name === 'blog')!
+    const reading = { ...line, Name: 'wiki', Mirror: { Method: 'reading', Reason: reason } } as const
+    matchSnapshot(mirrorMethods({ ...overview, Projects: [line, { ...line, Name: 'shop' }, reading] }))
+  })
+
+  it('is left out if it is damaged or unknown, and the unit keeps its mirror', async () => {
+    for (const method of [null, 'tracking', { kind: 'newer' }, { kind: 'reading' }, { kind: 'reading', reason: 1 }]) {
+      const sites = await blog({ method: method as never })
+      assert.equal(mirrorOf(sites), undefined)
+      assert.deepEqual(lossOf(sites), { DataLossSeconds: 35, FromMirror: true })
+    }
   })
 })
 

@@ -1,8 +1,9 @@
-/** The writes that a takeover from a unit's mirror may lose. The figure counts as in `Takeover.loss`, so that a takeover reports no more. */
+/** The writes that a takeover from a unit's mirror may lose. The figures count as in `Takeover`, so that a takeover reports no more. */
 import { recoveryService } from '../../api/backup-reports.ts'
 import {
   backupLeadMax,
   currentMirror,
+  type MirrorLoss,
   type MirrorProblem,
   type Ownership,
   outdatesMirror,
@@ -26,15 +27,19 @@ export function mirrorLoss(
   owner: HostState,
   backupAt: Millis,
   now: Millis,
-): Millis | undefined {
+): MirrorLoss | undefined {
   const mirror = ownership && currentMirror(ownership)
   if (mirror === undefined || mirror.loss === 0) return undefined
   const { loss, problem } = mirror
-  const promise = owner.isSilent || isPassingOn(owner, recoveryService) ? promises.usual : promises.long
-  if (problem === undefined || !stopsRounds(problem)) return loss + promise
+  const sendsRounds = owner.isSilent || isPassingOn(owner, recoveryService)
+  const lossAt = (age: Millis): MirrorLoss =>
+    sendsRounds
+      ? { powerCut: age, cutOff: age + promises.usual }
+      : { powerCut: age + promises.long, cutOff: age + promises.long }
+  if (problem === undefined || !stopsRounds(problem)) return lossAt(loss)
   // The last round is from before the first failure.
   const failedAt = Math.min(problem.since, now)
-  return outdatesMirror(backupAt, failedAt) ? undefined : now - (failedAt - loss) + promise
+  return outdatesMirror(backupAt, failedAt) ? undefined : lossAt(now - (failedAt - loss))
 }
 
 /**

@@ -5,7 +5,7 @@ failing rounds are a warning after three minutes:
 failing rounds explain a missing standby, even if the owner has just written the key:
   - - "blog has no standby. The data on host2 is too old. The mirror is not being updated: the disk of host2 is full. If host3 fails, no other host starts the services with data. $ docker rollcall protect blog"
 a mirror has a warning after a repair:
-  - - "The daily check has found and repaired a difference in the mirror of blog on host2. host3 reports: 1 file of the volume blog_data differed. If this happens again, check the disks of both hosts. This warning ends after a day. host2$ docker logs --tail 20 rollcall-recovery"
+  - - "A comparison has found and repaired a difference in the mirror of blog on host2. host3 reports: 1 file of the volume blog_data differed. If this happens again, check the disks of both hosts. This warning ends after a day. host2$ docker logs --tail 20 rollcall-recovery"
 a handover that has lost writes is critical at once, and names the files and their place:
   - - "The handover of blog from host2 to host3 has lost writes. host2 reports: the old data in /srv/rows.rollcall-moved differs at /table (changed). Rescue the writes from that data. Then delete the old data with docker rollcall prune blog, which ends this problem. host2$ docker logs --tail 20 rollcall-recovery"
 the alert after a takeover from a mirror mentions no kept data if the former host has been replaced under its name:

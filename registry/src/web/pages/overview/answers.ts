@@ -4,6 +4,7 @@ import {
   backupsAnswer,
   hasManyProjects,
   lossAnswer,
+  mirrorMethods,
   type OverviewShape,
   shownLosses,
   sitesAnswer,
@@ -60,10 +61,11 @@ export function answers(overview: OverviewShape): Html {
     value: ago(backup.At),
     notes: [capitalized(backup.Text)],
   }))
+  const lossNotes = [...sharedNote, ...mirrorMethods(overview), ...survivalCaveats(overview)]
   const siteHint = sites.length === 0 && Uncertainty === '' ? ['No service has a Traefik label with a Host rule'] : []
   return html`<div class="answers">
 ${section('sites', 'Sites', sitesAnswer(overview), sites, siteHint)}
-${section('host-loss', 'If a host fails', survivalAnswer(overview), losses, [...sharedNote, ...survivalCaveats(overview)])}
+${section('host-loss', 'If a host fails', survivalAnswer(overview), losses, lossNotes)}
 ${section('backups', 'Backups', backupsAnswer(overview), backups, [])}
 </div>`
 }
