@@ -150,6 +150,8 @@ boot_script='
   exec {kept}<"$folder/.."
   flock --shared "$kept"
   mount -t proc proc /proc
+  # As systemd does. All hosts see the same trace instances.
+  mountpoint -q /sys/kernel/tracing || mount -t tracefs tracefs /sys/kernel/tracing
   hostname "$host"
   mount --bind "$folder/run" /run
   mkdir -p /run/lock /etc/docker
@@ -273,6 +275,14 @@ power_off() { # HOST
     ip -n "$(switch_of "$1")" link delete "$1" 2>/dev/null || true
   fi
   remove_cgroups "$net"
+  remove_trace_instance "$1"
+}
+
+# The recovery process names its instance after its directory (compose/recovery/src/tracking/kernel-tracker.ts).
+remove_trace_instance() { # HOST
+  local name
+  name=$(stat -c rollcall-%d-%i "$folder/$1/disk/var/lib/rollcall-projects/.recovery" 2>/dev/null) || return 0
+  unshare --mount bash -c 'mount -t tracefs tracefs /sys/kernel/tracing; rmdir "/sys/kernel/tracing/instances/$1"' rmdir "$name" 2>/dev/null || true
 }
 
 no_process_left() { [[ ! -e /proc/$2 ]]; }

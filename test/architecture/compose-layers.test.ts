@@ -8,6 +8,7 @@ const layers: Record<string, string[][]> = {
   recovery: [
     ['model', 'system', 'files', 'images', 'peers', 'restic'],
     ['moves', 'trees'],
+    ['tracking'],
     ['host', 'revisions'],
     ['data', 'jobs'],
     ['staging'],

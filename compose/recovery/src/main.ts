@@ -6,7 +6,7 @@
  *   recovery.mjs work SOCKET HOST    its worker
  *   recovery.mjs serve SOCKET        the plugin's helper, on standard input and output
  *   recovery.mjs update SOCKET       gives the container of the recovery process the current image, if the host has plans
- *   recovery.mjs clean SOCKET HOST   removes the copies that the recovery process has kept, after the removal of its container
+ *   recovery.mjs clean SOCKET HOST   removes the copies and the trace instance of the recovery process, after the removal of its container
  *   recovery.mjs shutdown            passes services to their standbys, because the host is shutting down
  */
 
@@ -40,10 +40,12 @@ import { startRestServer } from './restic/rest-server.ts'
 import { ResticProgram } from './restic/restic.ts'
 import { Stagings } from './staging/staging.ts'
 import { usableSpace } from './system/programs.ts'
+import { KernelTracker, removeTraceInstance } from './tracking/kernel-tracker.ts'
 import { RecoveryWorker } from './worker/worker.ts'
 import { serveWorker, startWorker } from './worker/worker-process.ts'
 
 const root = '/host'
+const tracefs = `${root}/sys/kernel/tracing`
 const tickInterval = 250
 
 async function main(): Promise<void> {
@@ -68,10 +70,15 @@ async function main(): Promise<void> {
   if (command === 'update') return files.projects().length > 0 ? withHostLock(files, start) : undefined
   if (command === 'clean') {
     const context = dataContextOf(common, files, false)
+    removeTraceInstance({ tracefs, directory: files.directory })
     await removeAllMirrors(context)
     return new Stagings(context).cleanUp()
   }
-  if (command === 'work') return serveWorker(new RecoveryWorker(dataContextOf(common, files, true), agent))
+  if (command === 'work') {
+    const tracker = new KernelTracker({ root, tracefs, directory: files.directory, log: common.log })
+    process.on('exit', () => tracker.close())
+    return serveWorker(new RecoveryWorker({ ...dataContextOf(common, files, true), tracker }, agent))
+  }
   if (command === 'serve') {
     const control = { start, agent, stop: () => removeRecoveryContainer(engine) }
     return serveRecovery(standardChannel(), dataContextOf(common, files, false), control)

@@ -38,9 +38,7 @@ export async function findDirectWrites({ root, find }: Writers): Promise<MayWrit
 
 /** @throws if the processes cannot be read */
 async function addDirectInodes(proc: string, numbers: Set<string>): Promise<void> {
-  if (fs.statfsSync(proc).type !== procType) throw new Error(`${proc} does not list processes`)
-  const processes = fs.readdirSync(proc).filter((name) => /^\d+$/.test(name))
-  for (const description of processes.values().flatMap((id) => descriptionsOf(`${proc}/${id}`))) {
+  for (const description of processesIn(proc).values().flatMap(descriptionsOf)) {
     if (isTurnOver()) await nextTurn()
     const text = unlessEnded(() => fs.readFileSync(description, 'latin1')) ?? ''
     const flags = Number.parseInt(/^flags:\s*(\d+)/m.exec(text)?.[1] ?? '0', 8)
@@ -53,15 +51,25 @@ async function addDirectInodes(proc: string, numbers: Set<string>): Promise<void
 
 /** The threads share their descriptors, but a thread that has exited shows none. */
 function descriptionsOf(process: string): string[] {
-  for (const thread of unlessEnded(() => fs.readdirSync(`${process}/task`)) ?? []) {
-    const directory = `${process}/task/${thread}/fdinfo`
+  for (const thread of threadsOf(process)) {
+    const directory = `${thread}/fdinfo`
     const names = unlessEnded(() => fs.readdirSync(directory)) ?? []
     if (names.length > 0) return names.map((name) => `${directory}/${name}`)
   }
   return []
 }
 
-function unlessEnded<T>(read: () => T): T | undefined {
+/** @returns a directory for each process @throws if the processes cannot be read */
+export function processesIn(proc: string): string[] {
+  if (fs.statfsSync(proc).type !== procType) throw new Error(`${proc} does not list processes`)
+  return fs.readdirSync(proc).flatMap((name) => (/^\d+$/.test(name) ? `${proc}/${name}` : []))
+}
+
+/** @returns a directory for each thread */
+export const threadsOf = (process: string): string[] =>
+  (unlessEnded(() => fs.readdirSync(`${process}/task`)) ?? []).map((thread) => `${process}/task/${thread}`)
+
+export function unlessEnded<T>(read: () => T): T | undefined {
   try {
     return read()
   } catch (error) {
