@@ -13,6 +13,7 @@ import type { MirrorConnection } from './mirror-connection.ts'
 import type { Original } from './originals.ts'
 import { Outbox } from './outbox.ts'
 import type { InterruptedWork, StandbyReport } from './round-protocol.ts'
+import { UnitTracking } from './tracked/unit-tracking.ts'
 
 export interface PartBaseline {
   tree: CopyTree
@@ -29,6 +30,7 @@ export class Baseline {
   /** In the order of the originals. */
   readonly parts: readonly PartBaseline[]
   readonly outbox: Outbox
+  readonly tracking: UnitTracking
   readonly #context: RecoveryContext
   #describedEntries = 0
   /** The ID of the round that the mirror has. Undefined while the mirror is incomplete. */
@@ -47,6 +49,7 @@ export class Baseline {
       unreadBytes: 0,
     }))
     this.outbox = new Outbox(context)
+    this.tracking = new UnitTracking(context, this.seed, this.parts)
     this.#moment = moment
   }
 
@@ -136,6 +139,7 @@ export class Baseline {
     this.outbox.clear()
     for (const { tree, young } of this.parts) {
       const paths = tree.rollBack()
+      if (paths.length > 0) this.tracking.lose()
       young?.noteRollback(tree, paths, this.#context.clock())
     }
     return true

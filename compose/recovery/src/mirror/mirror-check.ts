@@ -10,7 +10,7 @@ import type { MirrorConnection } from './mirror-connection.ts'
 import type { Original } from './originals.ts'
 import type { FileRange } from './round-protocol.ts'
 
-type Difference = [part: number, path: string]
+export type Difference = [part: number, path: string]
 
 /** `regions` counts the regions with data, because a reading skips large holes. */
 interface Portion {
@@ -19,7 +19,8 @@ interface Portion {
 }
 
 /** A step reads about 256 MB, or examines this many entries. */
-const regionsPerStep = 1000
+export const regionsPerStep = 1000
+const regionsPerPortion = 100
 
 export class MirrorCheck {
   readonly #baseline: Baseline
@@ -38,27 +39,28 @@ export class MirrorCheck {
 
   /**
    * Call after a confirmed round. After a difference, the check continues to its end at once.
+   * @param workMax in regions or entries
    * @returns the differing paths at the end, and otherwise undefined
    */
-  async step(connection: MirrorConnection, originals: readonly Original[]): Promise<Difference[] | undefined> {
+  async step(connection: MirrorConnection, originals: readonly Original[], workMax: number): Promise<Difference[] | undefined> {
     let work = 0
     while (this.#unread.length > 0 || this.#part < this.#baseline.parts.length) {
-      if (work >= regionsPerStep && this.#differences.size === 0) return undefined
+      if (work >= workMax && this.#differences.size === 0) return undefined
       work +=
         this.#unread.length > 0
-          ? await this.#compareContent(connection, originals)
-          : await this.#examineNext(connection)
+          ? await this.#compareContent(connection, originals, workMax)
+          : await this.#examineNext(connection, workMax)
     }
     return [...this.#differences.values()]
   }
 
   /** Compares the metadata of some entries, and notes the portions of the files among them. @returns the number of the other entries */
-  async #examineNext(connection: MirrorConnection): Promise<number> {
+  async #examineNext(connection: MirrorConnection, workMax: number): Promise<number> {
     const part = this.#part
     const { tree, young } = this.#baseline.parts[part] as PartBaseline
     this.#paths ??= tree.pathsFrom('')
-    for (const path of takeFrom(this.#paths, regionsPerStep - this.#unexamined.length)) this.#unexamined.push(path)
-    const paths = this.#unexamined.slice(0, regionsPerStep)
+    for (const path of takeFrom(this.#paths, workMax - this.#unexamined.length)) this.#unexamined.push(path)
+    const paths = this.#unexamined.slice(0, workMax)
     if (paths.length === 0) {
       this.#part++
       this.#paths = undefined
@@ -80,12 +82,12 @@ export class MirrorCheck {
   }
 
   /** @returns the number of regions */
-  async #compareContent(connection: MirrorConnection, originals: readonly Original[]): Promise<number> {
+  async #compareContent(connection: MirrorConnection, originals: readonly Original[], workMax: number): Promise<number> {
     const { seed, parts } = this.#baseline
     const unread = this.#unread
     let count = 0
     let regions = 0
-    while (count < unread.length && regions < regionsPerStep) {
+    while (count < unread.length && regions < workMax) {
       count++
       regions += (unread.at(-count) as Portion).regions
     }
@@ -133,10 +135,10 @@ const regionsOf = (sums: BlockSums): number[] => Object.keys(sums).map(Number)
 function portionsOf(part: number, path: string, { size, sums }: Entry): Portion[] {
   if (size === 0) return []
   const regions = regionsOf(sums)
-  const starts = [0, ...regions.filter((_, at) => at > 0 && at % regionsPerStep === 0)]
+  const starts = [0, ...regions.filter((_, at) => at > 0 && at % regionsPerPortion === 0)]
   return starts.map((first, at) => ({
     range: [part, path, first, starts[at + 1] ?? Math.ceil(size / regionSize)],
-    regions: Math.max(1, Math.min(regionsPerStep, regions.length - at * regionsPerStep)),
+    regions: Math.max(1, Math.min(regionsPerPortion, regions.length - at * regionsPerPortion)),
   }))
 }
 

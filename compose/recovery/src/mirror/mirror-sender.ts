@@ -4,15 +4,14 @@ import type { Millis } from 'registry/model'
 import type { MirrorProblem } from 'registry/ownership'
 import { toBuffer } from 'rollcall-core/files/byte-paths'
 import { dataKeyOf } from 'rollcall-core/model/backups/snapshots'
-import type { ContainerDetails, InspectedVolume } from 'rollcall-core/model/docker-shapes'
+import type { InspectedVolume } from 'rollcall-core/model/docker-shapes'
 import { messageOf } from 'rollcall-core/model/errors'
 import { settingsKey } from 'rollcall-core/model/failover/project-settings'
 import { manifestsTextOf } from '../data/backed-up-manifests.ts'
 import { crowdedMountOf, type MountCost } from '../data/crowded-mounts.ts'
 import { dataIdentityOf } from '../data/data-identities.ts'
-import { type DataItem, rootOwnerOf } from '../data/data-items.ts'
+import { rootOwnerOf } from '../data/data-items.ts'
 import { type Freezer, PauseTooLong } from '../data/freezer.ts'
-import { writersOf } from '../data/writers.ts'
 import type { RecoveryContext } from '../host/context.ts'
 import { MirrorRecords, type MirrorSources } from '../host/mirror-records.ts'
 import { type TransferProgress, wasteDelay } from '../model/round-schedule.ts'
@@ -22,12 +21,14 @@ import { measureTree, type TreeSize } from '../trees/tree-size.ts'
 import { Baseline } from './baseline.ts'
 import { type ConfirmedData, confirmedDataOf } from './confirmed-data.ts'
 import { MemoryBudget, NoMemoryForFiles } from './memory-budget.ts'
-import { MirrorCheck } from './mirror-check.ts'
+import { type Difference, MirrorCheck, regionsPerStep } from './mirror-check.ts'
 import { MirrorConnection, RoundInterrupted } from './mirror-connection.ts'
 import { type Original, originalOf } from './originals.ts'
 import { NoRoomOnStandby } from './outbox.ts'
 import { Round } from './round.ts'
+import { RoundPauses } from './round-pauses.ts'
 import { type Greeting, secured } from './round-protocol.ts'
+import type { RoundMethod } from './tracked/unit-tracking.ts'
 import { type PlanWithData, type UnitPart, type UnitParts, unitPartsOf } from './unit-parts.ts'
 
 export interface RoundRequest {
@@ -56,7 +57,7 @@ export interface RoundOutcome {
   /** Whether the link has failed after it has carried a part of the round. */
   hasProgressed?: boolean
   /** How the round has found the changes. `reason` is a clause in lower case that tells why the kernel does not name them. */
-  method?: { kind: 'tracking' } | { kind: 'reading'; reason: string } | undefined
+  method?: RoundMethod | undefined
   /** Whether the comparison of `comparesAll` needs another round. */
   isComparing?: boolean
   problem?: Omit<MirrorProblem, 'since'> | undefined
@@ -79,13 +80,13 @@ interface Attempt {
 class DataReplaced extends Error {}
 
 const checkInterval: Millis = 86_400_000
-/** Until a pause has been measured. */
-const usualPause: Millis = 2000
+/** A tracked unit has ten times as many rounds, each with a tenth of a step. */
+const checkedRegionsPerSecond = 100
 const namedDifferencesMax = 3
 
 export class MirrorSender {
   readonly #context: RecoveryContext
-  readonly #freezer: Freezer
+  readonly #pauses: RoundPauses
   readonly #records: MirrorRecords
   readonly #project: string
   readonly #memory: MemoryBudget
@@ -94,7 +95,7 @@ export class MirrorSender {
   #originals: readonly Original[] = []
   #volumes: { plan: string; inspected: InspectedVolume[] } | undefined
   #check: MirrorCheck | undefined
-  #lastPause: Millis | undefined
+  #checkStepAt: Millis = 0
   /** How long the rounds since the last confirmation have used the link. */
   #unconfirmedWork: Millis = 0
   /** After the standby has discarded a round, no data travels until the standby has this room, or until that waste is paid off. */
@@ -104,7 +105,7 @@ export class MirrorSender {
   /** @param memory the senders of one process share it */
   constructor(context: RecoveryContext, freezer: Freezer, project: string, memory = new MemoryBudget()) {
     this.#context = context
-    this.#freezer = freezer
+    this.#pauses = new RoundPauses(context, freezer)
     this.#records = new MirrorRecords(context.files, project)
     this.#project = project
     this.#memory = memory
@@ -123,10 +124,14 @@ export class MirrorSender {
     const progress = this.#baseline?.progress ?? 0
     try {
       const { id, at } = await meter.measure(() => this.#send(request, attempt))
+      const { tracking } = this.#baseline ?? {}
+      const isComparing = request.comparesAll && (await tracking?.compareAll())
+      if (request.mayCheck) await tracking?.compareSome()
       const text = this.#records.check?.difference
       const problem = text === undefined ? undefined : ({ kind: 'repaired', text } as const)
       const confirmed = { id, age: clock() - at }
-      return { confirmed, pause: attempt.pause, cost: attempt.isRoutine ? meter.total : undefined, problem }
+      const cost = attempt.isRoutine ? meter.total : undefined
+      return { confirmed, pause: attempt.pause, cost, problem, method: tracking?.method, ...(isComparing && { isComparing }) }
     } catch (error) {
       this.cancel()
       this.#volumes = undefined
@@ -144,7 +149,7 @@ export class MirrorSender {
 
   /** Takes less than a millisecond. False only if tracking shows that the mirror still has the present data. */
   get mayHaveChanges(): boolean {
-    return true
+    return this.#session === undefined || this.#baseline?.tracking.mayHaveChanges !== false
   }
 
   /** Undefined unless this round is the last round. Read the result before the next round. */
@@ -185,6 +190,8 @@ export class MirrorSender {
     await baseline.describe(connection, () => requireMemory(0))
     const beginsCheck = request.mayCheck && this.#check === undefined && this.#isCheckDue()
     const extent = request.isThorough ? 'exact' : beginsCheck ? 'all' : 'changes'
+    await baseline.tracking.beginRound(originals)
+    const limit = Math.min(...parts.all.map(({ job }) => job.pauseMax || Infinity))
     const round = new Round(this.#context, {
       originals,
       connection,
@@ -192,7 +199,7 @@ export class MirrorSender {
       requireMemory,
       followsRound,
       extent,
-      whileQuiet: (items, work) => this.#whileQuiet(parts, items, work, attempt),
+      whileQuiet: (items, isBrief, work) => this.#pauses.whileQuiet({ items, limit, isBrief, total: attempt }, work),
     })
     attempt.costs = round.costs
     await baseline.begin(connection)
@@ -210,10 +217,11 @@ export class MirrorSender {
       needs,
     })
     baseline.confirm(id)
+    baseline.tracking.endRound()
     this.#unconfirmedWork = 0
     attempt.isRoutine = followsRound && (extent === 'changes' || originals.every(({ mode }) => mode !== 'write-once'))
     if (beginsCheck) this.#check = new MirrorCheck(baseline)
-    if (request.mayCheck && (await this.#continueCheck(connection, originals)))
+    if (this.#reportMisses(baseline) || (request.mayCheck && (await this.#continueCheck(connection, originals))))
       return this.#send({ ...request, mayCheck: false }, attempt)
     return { id, at }
   }
@@ -244,6 +252,7 @@ export class MirrorSender {
 
   #forgetBaseline(): void {
     this.#baseline?.outbox.clear()
+    this.#baseline?.tracking.close()
     this.#baseline = undefined
     this.#check = undefined
     this.#memory.release(this.#project)
@@ -318,33 +327,6 @@ export class MirrorSender {
     return this.#baseline
   }
 
-  /** Adds the pause to the attempt. @returns false if a container has started or stopped meanwhile */
-  async #whileQuiet(
-    { all }: UnitParts,
-    items: readonly DataItem[],
-    work: (signal?: AbortSignal) => Promise<void>,
-    attempt: Attempt,
-  ): Promise<boolean> {
-    const findWriters = writersOf(this.#context, items).find
-    const signatureOf = (writers: readonly ContainerDetails[]): string =>
-      `${writers.map(({ Id, State }) => `${Id} ${State.Status} ${State.StartedAt}`).sort()}`
-    const writers = await findWriters()
-    const containers = writers.filter(({ State }) => State.Status === 'running')
-    const limit = Math.min(...all.map(({ job }) => job.pauseMax || Infinity))
-    const expected = Math.min(limit, this.#lastPause === undefined ? usualPause : 2 * this.#lastPause + 200)
-    const [result] = await Promise.allSettled([
-      containers.length === 0
-        ? work().then(() => 0)
-        : this.#freezer.whileFrozen({ containers, limit, expected, keepsHealth: true }, work),
-    ])
-    const pause =
-      result.status === 'fulfilled' ? result.value : result.reason instanceof PauseTooLong ? result.reason.limit : 0
-    attempt.pause += pause
-    if (pause > 0) this.#lastPause = pause
-    if (result.status === 'rejected') throw result.reason
-    return signatureOf(await findWriters()) === signatureOf(writers)
-  }
-
   #isCheckDue(): boolean {
     const now = this.#context.now()
     const { check } = this.#records
@@ -354,8 +336,11 @@ export class MirrorSender {
 
   /** @returns whether the mirror needs a repair */
   async #continueCheck(connection: MirrorConnection, originals: readonly Original[]): Promise<boolean> {
-    const { now, log } = this.#context
-    const differences = await this.#check?.step(connection, originals)
+    const { now, clock } = this.#context
+    const allowed = Math.ceil(Math.max(1, (clock() - this.#checkStepAt) / 1000) * checkedRegionsPerSecond)
+    const workMax = this.#baseline?.tracking.method.kind === 'tracking' ? Math.min(allowed, regionsPerStep) : regionsPerStep
+    this.#checkStepAt = clock()
+    const differences = await this.#check?.step(connection, originals, workMax)
     if (differences === undefined) return false
     this.#check = undefined
     if (differences.length === 0) {
@@ -364,17 +349,37 @@ export class MirrorSender {
     }
     const directories = await connection.call('setAside', differences)
     this.#forgetBaseline()
-    const names = differences
-      .slice(0, namedDifferencesMax)
-      .map(([part, path]) => `${toBuffer(path).toString() || '/'} in ${originals[part]?.item.title}`)
-    const rest = differences.length > names.length ? ` and ${differences.length - names.length} more` : ''
     const kept = directories.length > 0 ? `. The standby keeps its former files in ${directories.join(', ')}` : ''
-    const difference = `the mirror differed from the original at ${names.join(', ')}${rest}${kept}`
-    this.#records.saveCheck({ checkedAt: now(), difference })
-    log('error', difference)
+    this.#reportRepair(`the mirror differed from the original at ${placesText(differences, originals)}${kept}`)
     this.cancel()
     return true
   }
+
+  /** @returns whether a round without tracking has to repair the mirror */
+  #reportMisses({ tracking }: Baseline): boolean {
+    const misses = tracking.takeMisses()
+    if (misses.length === 0) return false
+    this.#context.tracker?.distrust()
+    // The end of a daily check would withdraw the report.
+    this.#check = undefined
+    this.#reportRepair(
+      `the kernel has not reported a change of ${placesText(misses, this.#originals)}, so tracking is now off for this kernel`,
+    )
+    return true
+  }
+
+  #reportRepair(difference: string): void {
+    this.#records.saveCheck({ checkedAt: this.#context.now(), difference })
+    this.#context.log('error', difference)
+  }
+}
+
+function placesText(differences: readonly Difference[], originals: readonly Original[]): string {
+  const names = differences
+    .slice(0, namedDifferencesMax)
+    .map(([part, path]) => `${toBuffer(path).toString() || '/'} in ${originals[part]?.item.title}`)
+  const rest = differences.length > names.length ? ` and ${differences.length - names.length} more` : ''
+  return names.join(', ') + rest
 }
 
 /** For a new owner, whose first round may be far off. Remembers which directories are behind the mounts. Never fails. */

@@ -5,6 +5,7 @@ import type { RecoveryContext } from '../host/context.ts'
 import { blockSize } from '../trees/block-sums.ts'
 import type { CopyTree } from '../trees/copy-tree.ts'
 import type { Differences } from '../trees/differences.ts'
+import type { Writers } from '../trees/direct-writes.ts'
 import { estimateGrowth } from '../trees/growth.ts'
 import { ListingSlices, sliceSize } from '../trees/listing-slices.ts'
 import { type PassTarget, passSize } from '../trees/pass-writer.ts'
@@ -45,6 +46,10 @@ export class PartCopier {
     this.#part = part
   }
 
+  get writers(): Writers {
+    return writersOf(this.#context, [this.original.item])
+  }
+
   async scan(settings: Pick<ScanSettings, 'extent' | 'uploads' | 'signal'>): Promise<Differences> {
     const { top, excluded } = this.original
     const { requireMemory } = this.#transfer
@@ -80,10 +85,10 @@ export class PartCopier {
 
   /** Call outside of the pause, before `send`. */
   settle(listing: Listing): Promise<(listed: ListedEntry) => boolean> {
-    const { top, item } = this.original
+    const { top } = this.original
     // The flush would fail for such a path, with a worse message.
     requireShortPaths(this.original, listing)
-    return settleListed(top, listing, writersOf(this.#context, [item]))
+    return settleListed(top, listing, this.writers)
   }
 
   /** Returns when most of the passes have arrived. @returns the paths that have vanished */

@@ -4,6 +4,9 @@
  * Passes copy while the services run. If a scan then finds every entry as a pass has left it, the time before that scan is the moment,
  * and nothing is frozen. Otherwise a last pass reads the remaining files during a pause. Write-once data has one pass before
  * all of that, and one pass after it.
+ *
+ * A tracked original needs no scan: it has not changed unless the kernel has sent an event. Its suspects can be read only after a freeze,
+ * so a freeze that finds much work ends at once, and a pass reads those suspects while the services run.
  */
 import type { Millis } from 'registry/model'
 import type { MountCost } from '../data/crowded-mounts.ts'
@@ -15,6 +18,7 @@ import type { Entry, ListedEntry } from '../trees/tree.ts'
 import type { ScanExtent } from '../trees/tree-scan.ts'
 import type { Original } from './originals.ts'
 import { PartCopier, type Transfer } from './part-copier.ts'
+import { briefWorkMax, TrackedCopier } from './tracked/tracked-copier.ts'
 import { WriteOnceCopier } from './write-once-copier.ts'
 
 interface RoundSettings extends Transfer {
@@ -25,14 +29,28 @@ interface RoundSettings extends Transfer {
   extent: ScanExtent
   /**
    * Runs the work while no container writes to the items.
-   * @returns false if a container has started or stopped meanwhile
+   * @returns false if the work has to be repeated, because a container may have written meanwhile
    */
-  whileQuiet(items: readonly DataItem[], work: (signal?: AbortSignal) => Promise<void>): Promise<boolean>
+  whileQuiet(items: readonly DataItem[], isBrief: boolean, work: (signal?: AbortSignal) => Promise<void>): Promise<boolean>
 }
+
+interface PauseRules {
+  mayPostpone: boolean
+  mayPostponeFullReading: boolean
+  /** Any other pause looks for its writers first, and waits for their health checks. */
+  mayBeBrief: boolean
+}
+
+/** `postponed`: the tracked originals had too much work for a brief pause. `disturbed`: the data may have changed during the pause. */
+type PauseOutcome = { moment: Millis } | 'postponed' | 'disturbed'
 
 /** After a longer pass, another pass copies what has changed meanwhile. */
 const shortPass: Millis = 2000
 const attemptsMax = 3
+/** Each pass between two freezes is shorter than the pass before, unless the services write as fast as the round reads. */
+const postponementsMax = 5
+/** If events keep getting lost, the pause reads the changed files in full. */
+const fullReadingsMax = 2
 /** A busy file that has grown by more is read before the pause too. */
 const postponedGrowthMax = 32e6
 
@@ -43,6 +61,7 @@ export class Round {
   readonly #settings: RoundSettings
   readonly #copiers: PartCopier[]
   readonly #writeOnce = new Map<PartCopier, WriteOnceCopier>()
+  readonly #tracked = new Map<PartCopier, TrackedCopier>()
   #isRepeated = false
 
   constructor(context: RecoveryContext, settings: RoundSettings) {
@@ -52,6 +71,8 @@ export class Round {
     for (const [part, copier] of this.#copiers.entries()) {
       const young = settings.baseline.parts[part]?.young
       if (young) this.#writeOnce.set(copier, new WriteOnceCopier(context, settings, copier, young))
+      const tracked = settings.baseline.tracking.partAt(part)
+      if (tracked) this.#tracked.set(copier, new TrackedCopier(copier, tracked))
     }
   }
 
@@ -60,6 +81,7 @@ export class Round {
     const { baseline, connection } = this.#settings
     for (let attempt = 1; ; attempt++) {
       await this.#passWriteOnceEarly()
+      await this.#passTracked()
       const moment = (await this.#copyWithoutPause()) ?? (await this.#copyInPause())
       const isSafe = await this.#passAfterMoment()
       await baseline.outbox.sendAll(connection)
@@ -90,6 +112,10 @@ export class Round {
     }
   }
 
+  async #passTracked(): Promise<void> {
+    for (const tracked of this.#tracked.values()) await tracked.passLive(this.#settings.connection.signal)
+  }
+
   /** @returns undefined if the originals keep changing */
   async #copyWithoutPause(): Promise<Millis | undefined> {
     const { baseline, connection, followsRound } = this.#settings
@@ -101,6 +127,9 @@ export class Round {
       let isBusy = false
       await this.#findReplacedFiles(connection.signal)
       for (const copier of frozen) {
+        const tracked = this.#tracked.get(copier)
+        if (tracked?.part.needsPause) hasChanges = isBusy = true
+        if (tracked) continue
         const postpones = followsRound && attempt === 1
         const isComparable = copier.original.hasReliableTimes || !postpones
         const differences = isComparable ? await this.#scan(copier, connection.signal) : undefined
@@ -109,6 +138,8 @@ export class Round {
         if (!differences || !(await this.#passLive(copier, differences, postpones))) isBusy = true
       }
       if (!hasChanges) return at
+      // The pause would only find more work after a wait for the standby.
+      if (frozen.every((copier) => this.#tracked.has(copier))) return undefined
       await baseline.outbox.sendAll(connection)
       if (isBusy && performance.now() - start < shortPass) return undefined
       if (frozen.some(({ original }) => !original.hasReliableTimes)) return undefined
@@ -131,34 +162,85 @@ export class Round {
   }
 
   async #copyInPause(): Promise<Millis> {
+    let postponements = 0
+    let fullReadings = 0
+    for (let disturbances = 0; disturbances < attemptsMax;) {
+      const outcome = await this.#pause({
+        mayPostpone: postponements < postponementsMax,
+        mayPostponeFullReading: fullReadings < fullReadingsMax,
+        mayBeBrief: disturbances < attemptsMax - 1,
+      })
+      if (typeof outcome === 'object') return outcome.moment
+      if (outcome === 'disturbed') disturbances++
+      else if (!this.#needsFullReading) postponements++
+      else {
+        fullReadings++
+        postponements = 0
+      }
+      if (outcome === 'postponed') await this.#passTracked()
+      for (const [copier, { part }] of this.#tracked) if (part.obstacle !== '') await this.#stopTracking(copier)
+    }
+    throw new Error('containers kept starting or stopping during the pause, or a program of the host changes the data')
+  }
+
+  get #needsFullReading(): boolean {
+    return this.#tracked.values().some(({ part }) => part.extent === 'content')
+  }
+
+  /** Keeps the files that have changed since their stamps were settled out of the pause. */
+  async #stopTracking(copier: PartCopier): Promise<void> {
+    this.#tracked.delete(copier)
+    await this.#passLive(copier, await this.#scan(copier, this.#settings.connection.signal), true)
+  }
+
+  async #pause({ mayPostpone, mayPostponeFullReading, mayBeBrief }: PauseRules): Promise<PauseOutcome> {
     const { baseline, connection, whileQuiet } = this.#settings
     const frozen = this.#frozen
     const items = frozen.map(({ original }) => original.item)
-    for (let attempt = 1; attempt <= attemptsMax; attempt++) {
-      const allClones = new Clones()
-      let at = 0
-      let isDisturbed = false
-      const read = async (limit?: AbortSignal): Promise<void> => {
-        const signal = AbortSignal.any([connection.signal, ...(limit ? [limit] : [])])
-        at = this.#context.clock()
-        this.costs.length = 0
-        await this.#findReplacedFiles(signal)
-        for (const copier of frozen) {
-          const differences = await this.#scanInPause(copier, signal)
-          const clones = limit && copier.original.mayHaveReflinks ? allClones : undefined
-          if ((await copier.spool(differences, { clones, signal })).length > 0) isDisturbed = true
-        }
-      }
-      try {
-        const wasQuiet = await whileQuiet(items, read)
-        await baseline.outbox.sendAll(connection)
-        await allClones.readAll(() => baseline.outbox.sendMost(connection))
-        if (wasQuiet && !isDisturbed) return at
-      } finally {
-        allClones.close()
-      }
+    const tracked = [...this.#tracked.values()]
+    const isBrief = mayBeBrief && mayPostpone && tracked.length > 0 && tracked.length === frozen.length
+    const allClones = new Clones()
+    let outcome = 'disturbed' as PauseOutcome
+    const read = async (limit?: AbortSignal): Promise<void> => {
+      const signal = AbortSignal.any([connection.signal, ...(limit ? [limit] : [])])
+      const moment = this.#context.clock()
+      for (const each of tracked) each.collect()
+      const mayWait = this.#needsFullReading ? mayPostponeFullReading : mayPostpone
+      if (mayWait && !(await this.#hasBriefWork(signal))) outcome = 'postponed'
+      else outcome = (await this.#spool(frozen, limit && allClones, signal)) ? { moment } : 'disturbed'
     }
-    throw new Error('containers kept starting or stopping during the pause, or a program of the host changes the data')
+    let wasQuiet = false
+    try {
+      wasQuiet = await whileQuiet(items, isBrief, read)
+      if (!isBrief) await baseline.outbox.sendAll(connection)
+      await allClones.readAll(() => baseline.outbox.sendMost(connection))
+      return wasQuiet ? outcome : 'disturbed'
+    } finally {
+      for (const each of tracked) each.endFreeze(wasQuiet)
+      allClones.close()
+    }
+  }
+
+  async #hasBriefWork(signal: AbortSignal): Promise<boolean> {
+    let work = 0
+    for (const tracked of this.#tracked.values()) if (work <= briefWorkMax) work += await tracked.measure(signal)
+    return work <= briefWorkMax
+  }
+
+  /** Call during the pause. @returns false if the data has changed meanwhile */
+  async #spool(frozen: readonly PartCopier[], allClones: Clones | undefined, signal: AbortSignal): Promise<boolean> {
+    let isUndisturbed = true
+    this.costs.length = 0
+    await this.#findReplacedFiles(signal)
+    for (const copier of frozen) {
+      const tracked = this.#tracked.get(copier)
+      const clones = copier.original.mayHaveReflinks ? allClones : undefined
+      const isComplete = tracked
+        ? await tracked.spool(signal)
+        : (await copier.spool(await this.#scanInPause(copier, signal), { clones, signal })).length === 0
+      isUndisturbed &&= isComplete
+    }
+    return isUndisturbed
   }
 
   /** @returns false if write-once data needs another moment */

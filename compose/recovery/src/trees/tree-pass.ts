@@ -51,7 +51,7 @@ export interface PassSettings {
 export interface PassTracking {
   isDirect(listed: ListedEntry): boolean
   /** Called just before the reading. @returns the only blocks that can differ from the copy; undefined for the whole file */
-  beginReading(listed: ListedEntry, before: Entry | undefined): BlockRange[] | undefined
+  beginReading(listed: ListedEntry, before: Entry | undefined, isSettled: boolean): BlockRange[] | undefined
 }
 
 export interface ReadFile {
@@ -171,7 +171,7 @@ export class TreePass {
     let present = before ?? unfinished
     let overwrittenRegion: number | undefined
     if (before === undefined) this.#create(step, unfinished)
-    const blocks = tracking?.beginReading(listed, before)
+    const blocks = tracking?.beginReading(listed, before, entry.stamp !== '')
     const reading = { file, size: entry.size, regions: [first, end] as const, blocks, isCoarse }
     for await (const { region, sum, changes } of readRegions(seed, reading, before?.sums ?? {})) {
       for (const change of changes) writer.write(path, unfinished, change)

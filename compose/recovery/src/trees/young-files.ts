@@ -23,6 +23,10 @@ export class YoungFiles {
     return this.changeTimes.size * bytesPerFile
   }
 
+  get hasEditedFiles(): boolean {
+    return this.#ignored.size > 0
+  }
+
   /** Lets the next scan find the files that no longer count as edited. @param paths may grow during the round */
   ignore(tree: CopyTree, paths: ReadonlySet<string>, now: Millis): void {
     for (const path of this.#ignored) {
