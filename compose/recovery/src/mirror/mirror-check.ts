@@ -42,7 +42,11 @@ export class MirrorCheck {
    * @param workMax in regions or entries
    * @returns the differing paths at the end, and otherwise undefined
    */
-  async step(connection: MirrorConnection, originals: readonly Original[], workMax: number): Promise<Difference[] | undefined> {
+  async step(
+    connection: MirrorConnection,
+    originals: readonly Original[],
+    workMax: number,
+  ): Promise<Difference[] | undefined> {
     let work = 0
     while (this.#unread.length > 0 || this.#part < this.#baseline.parts.length) {
       if (work >= workMax && this.#differences.size === 0) return undefined
@@ -82,7 +86,11 @@ export class MirrorCheck {
   }
 
   /** @returns the number of regions */
-  async #compareContent(connection: MirrorConnection, originals: readonly Original[], workMax: number): Promise<number> {
+  async #compareContent(
+    connection: MirrorConnection,
+    originals: readonly Original[],
+    workMax: number,
+  ): Promise<number> {
     const { seed, parts } = this.#baseline
     const unread = this.#unread
     let count = 0

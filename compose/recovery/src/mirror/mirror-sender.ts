@@ -131,7 +131,14 @@ export class MirrorSender {
       const problem = text === undefined ? undefined : ({ kind: 'repaired', text } as const)
       const confirmed = { id, age: clock() - at }
       const cost = attempt.isRoutine ? meter.total : undefined
-      return { confirmed, pause: attempt.pause, cost, problem, method: tracking?.method, ...(isComparing && { isComparing }) }
+      return {
+        confirmed,
+        pause: attempt.pause,
+        cost,
+        problem,
+        method: tracking?.method,
+        ...(isComparing && { isComparing }),
+      }
     } catch (error) {
       this.cancel()
       this.#volumes = undefined
@@ -338,7 +345,8 @@ export class MirrorSender {
   async #continueCheck(connection: MirrorConnection, originals: readonly Original[]): Promise<boolean> {
     const { now, clock } = this.#context
     const allowed = Math.ceil(Math.max(1, (clock() - this.#checkStepAt) / 1000) * checkedRegionsPerSecond)
-    const workMax = this.#baseline?.tracking.method.kind === 'tracking' ? Math.min(allowed, regionsPerStep) : regionsPerStep
+    const workMax =
+      this.#baseline?.tracking.method.kind === 'tracking' ? Math.min(allowed, regionsPerStep) : regionsPerStep
     this.#checkStepAt = clock()
     const differences = await this.#check?.step(connection, originals, workMax)
     if (differences === undefined) return false

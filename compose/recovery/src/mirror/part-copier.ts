@@ -59,7 +59,11 @@ export class PartCopier {
   }
 
   /** @param onEntry gets the number of the entries so far, and may end the scan with an error */
-  async scanTouched(touched: ReadonlySet<string>, signal: AbortSignal, onEntry?: (count: number) => void): Promise<Differences> {
+  async scanTouched(
+    touched: ReadonlySet<string>,
+    signal: AbortSignal,
+    onEntry?: (count: number) => void,
+  ): Promise<Differences> {
     const { top, excluded } = this.original
     const onDifference = ({ directories, files, memory }: Differences): void => {
       const count = directories.length + files.length
@@ -98,7 +102,10 @@ export class PartCopier {
   }
 
   /** Call during the pause. Leaves the passes in the outbox. @returns the paths that have vanished */
-  async spool(differences: Differences, settings: Pick<SliceSettings, 'clones' | 'tracking' | 'signal'>): Promise<string[]> {
+  async spool(
+    differences: Differences,
+    settings: Pick<SliceSettings, 'clones' | 'tracking' | 'signal'>,
+  ): Promise<string[]> {
     const rules = { ...settings, isSettled: () => false }
     const vanished: string[] = []
     for await (const slice of (await ListingSlices.of(this.tree, differences, true)).take())

@@ -31,7 +31,11 @@ interface RoundSettings extends Transfer {
    * Runs the work while no container writes to the items.
    * @returns false if the work has to be repeated, because a container may have written meanwhile
    */
-  whileQuiet(items: readonly DataItem[], isBrief: boolean, work: (signal?: AbortSignal) => Promise<void>): Promise<boolean>
+  whileQuiet(
+    items: readonly DataItem[],
+    isBrief: boolean,
+    work: (signal?: AbortSignal) => Promise<void>,
+  ): Promise<boolean>
 }
 
 interface PauseRules {

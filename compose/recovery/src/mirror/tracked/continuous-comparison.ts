@@ -152,7 +152,12 @@ export class Sweep {
     const { tree, part } = this.#settings
     const entry = tree.get(listed.paths[0])
     // A pass skips an entry with its present stamp, and so would not repair it.
-    if (entry && isOriginalOf(entry, listed) && !part.doubts.concern(listed.paths[0]) && !part.log.due.has(inodeNumberOf(listed.inode)))
+    if (
+      entry &&
+      isOriginalOf(entry, listed) &&
+      !part.doubts.concern(listed.paths[0]) &&
+      !part.log.due.has(inodeNumberOf(listed.inode))
+    )
       tree.update(listed.paths[0], { stamp: listed.stamp })
   }
 

@@ -80,7 +80,12 @@ export class TrackedCopier {
     }
     const { directories, files, deleted } = this.#scanned
     let work = (directories.length + files.length) * workOf.entry
-    for (const path of deleted) work += tree.pathsFrom(path).take(briefWorkMax / workOf.range).toArray().length * workOf.range
+    for (const path of deleted)
+      work +=
+        tree
+          .pathsFrom(path)
+          .take(briefWorkMax / workOf.range)
+          .toArray().length * workOf.range
     for (const listed of files.map(unpackListed).filter(isFile)) {
       const inode = inodeNumberOf(listed.inode)
       const [former = ''] = tree.pathsWith(inode)
@@ -210,6 +215,12 @@ export class TrackedCopier {
   /** Whether the copy differs from the file only in the suspect blocks. */
   #isVouchedFor(listed: ListedEntry, before: Entry | undefined): boolean {
     const { extent, obstacle } = this.part
-    return extent !== 'content' && obstacle === '' && before !== undefined && isOriginalOf(before, listed) && !before.progress
+    return (
+      extent !== 'content' &&
+      obstacle === '' &&
+      before !== undefined &&
+      isOriginalOf(before, listed) &&
+      !before.progress
+    )
   }
 }

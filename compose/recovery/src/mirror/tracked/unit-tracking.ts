@@ -187,9 +187,9 @@ export class UnitTracking {
     const start = performance.now()
     for (let bytes = 0; this.#sweep;) {
       const { done, value } = await this.#sweep.steps.next().catch((error) => {
- this.#sweep = undefined
- throw error
- })
+        this.#sweep = undefined
+        throw error
+      })
       if (done) this.#sweep = undefined
       bytes += value ?? 0
       if (bytes >= bytesMax || performance.now() - start >= durationMax) return
