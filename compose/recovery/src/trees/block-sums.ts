@@ -50,6 +50,9 @@ const readableHolesMax = 64e6
 const coarseLength = 12
 const wholeRegion: readonly BlockRange[] = [[0, blocksPerRegion]]
 
+/** TypeScript declares this global only for browsers. */
+declare const WebAssembly: { Memory: new (pages: { initial: number }) => { buffer: ArrayBuffer } }
+
 /** For reading a file that is opened with O_DIRECT. The memory of WebAssembly begins at a page. */
 export const alignedBuffer = (size: number): Buffer =>
   Buffer.from(new WebAssembly.Memory({ initial: Math.ceil(size / 65_536) }).buffer, 0, size)
