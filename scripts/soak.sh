@@ -51,7 +51,7 @@
 #   scripts/soak.sh move-speed [MEGABYTES]  PostgreSQL moves while a client writes: its downtime against `tar | ssh` (default 1,000; as root)
 #   scripts/soak.sh backup-speed [MEGABYTES]  PostgreSQL on XFS and ext4: the pause of a backup, and a restore against plain restic (as root)
 #   scripts/soak.sh failover-speed [ROUNDS]  the time from a power cut until a service runs on its standby, against Docker Swarm (as root)
-#   scripts/soak.sh failover-speed [--idle MINUTES] [--row ROW]...  the loss, the pauses and the cost of mirrors; test/bench/takeover.ts describes a row (as root)
+#   scripts/soak.sh failover-speed [--row ROW]... [--pgbench PAIRS] [--idle MINUTES]  the loss, the pauses and the cost of mirrors; test/bench/takeover.ts describes a row (as root)
 #   scripts/soak.sh quickstart [PROGRAM]     the quickstart on three hosts, and two power cuts, with Traefik 3, or that program (as root)
 #   scripts/soak.sh registrator        the registrator's figures: to DNS, many containers, cycles (as root)
 #   scripts/soak.sh explore            every state of three Raft cores within bounds

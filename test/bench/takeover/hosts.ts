@@ -1,16 +1,18 @@
 /** The hosts of the failover benchmark, and its output. The user and the visitor are on host1, which never fails. */
 import assert from 'node:assert/strict'
-import { appendFileSync } from 'node:fs'
+import { appendFileSync, statfsSync } from 'node:fs'
 import { DeployCluster } from '../../docker/deploy/cluster.ts'
-import type { HostName } from '../../docker/hosts.ts'
+import { type HostName, names } from '../../docker/hosts.ts'
 
 export const owner = 'host2'
 export const standby = 'host3'
 export const pair: readonly HostName[] = [owner, standby]
 export const xfsDirectory = '/var/local/xfs'
 
+export const benchmarkCluster = (): DeployCluster => new DeployCluster('bench-failover')
+
 export function onHosts<T>(measure: (cluster: DeployCluster) => Promise<T>): Promise<T> {
-  const cluster = new DeployCluster('bench-failover')
+  const cluster = benchmarkCluster()
   // The hosts of an interrupted run are still there.
   cluster.stop()
   return measure(cluster).finally(() => cluster.stop())
@@ -20,11 +22,56 @@ export function onHosts<T>(measure: (cluster: DeployCluster) => Promise<T>): Pro
 export function mountXfs({ hosts }: DeployCluster): void {
   hosts.must(['bash', '-c', 'source scripts/tools/debian.sh && debian_need yes mkfs.xfs:xfsprogs'])
   for (const host of pair) {
+    if (hosts.try(host, `mountpoint ${xfsDirectory}`).code === 0) continue
     const image = `${hosts.disk(host)}/xfs.img`
     // Without direct I/O, the page cache holds all data twice.
     const mount = `mount --mkdir -o loop ${image} ${xfsDirectory} && losetup --direct-io=on $(findmnt -no SOURCE ${xfsDirectory})`
     hosts.type(host, `truncate -s 60G ${image} && mkfs.xfs -q ${image} && ${mount}`)
     appendFileSync(`${hosts.disk(host)}/before-docker`, `${mount}\n`)
+  }
+}
+
+/** Gives the image of the recovery process the present source. The next deployment uses that image. */
+export async function updateRecoveryImage({ hosts, network }: DeployCluster): Promise<void> {
+  const dist = `${hosts.disk('host1')}/dist`
+  hosts.must([process.execPath, 'scripts/bundle.ts', 'registrator'], { ROLLCALL_DIST: dist })
+  hosts.must(['cp', 'compose/image/thaw', dist])
+  const update = `id=$(docker create rollcall/network) && docker cp ${dist}/. $id:/usr/local/lib/rollcall &&
+    docker commit $id rollcall/network && docker rm $id`
+  await Promise.all(names.map((host) => network.type(host, update)))
+}
+
+/** Removes all projects with their data and their backups, also after a failed measurement. */
+export async function removeProjects(cluster: DeployCluster): Promise<void> {
+  const { hosts } = cluster
+  for (const host of pair) if (hosts.try(host, 'true').code !== 0) cluster.boot(host)
+  await cluster.untilRecovered()
+  const files = hosts.try('host1', 'ls /var/local/*/compose.yml').stdout.match(/[^/]+(?=\/compose\.yml)/g) ?? []
+  for (const name of files)
+    await cluster.type(`cd ${name} && docker rollcall compose down --volumes --timeout 1 && rm compose.yml`)
+  if (files.length > 0) await pruneOldData(cluster)
+}
+
+export async function pruneOldData(cluster: DeployCluster): Promise<void> {
+  const { code, output } = await cluster.start('docker rollcall prune --yes --allow-data-loss').result
+  const { bavail, bsize } = statfsSync(cluster.hosts.disk(owner))
+  if (code !== 0) print(output)
+  printFigure('Free disk space', (bavail * bsize) / 1e9, 'GB')
+}
+
+/** Prints a failure with the logs of the hosts, and sets the exit status. @returns undefined after a failure */
+export async function attempt<T>(
+  cluster: DeployCluster,
+  title: string,
+  work: () => T | Promise<T>,
+): Promise<T | undefined> {
+  try {
+    return await work()
+  } catch (error) {
+    print(`FAILED: ${title}: ${error instanceof Error ? error.stack : error}`)
+    printRecoveryLogs(cluster)
+    process.exitCode = 1
+    return undefined
   }
 }
 
@@ -76,15 +123,23 @@ export function printPeakMemory(cluster: DeployCluster, time: string): void {
   }
 }
 
+export async function printStatus(cluster: DeployCluster): Promise<void> {
+  print(`docker rollcall status:\n${(await cluster.start('docker rollcall status').result).output}`)
+}
+
 export function printRecoveryLogs({ hosts }: DeployCluster): void {
   for (const host of pair)
-    print(`The recovery process of ${host}:\n${hosts.try(host, 'docker logs --tail 60 rollcall-recovery 2>&1').output}`)
+    print(
+      `The recovery process of ${host}:\n${hosts.try(host, 'docker logs --tail 25 --timestamps rollcall-recovery 2>&1').output}`,
+    )
 }
 
 /** Starts the line with the time of day, which the logs of the hosts also have. */
 export function print(text: string): void {
-  console.log(`${new Date().toISOString().slice(11, 19)} ${text}`)
+  console.log(`${timeOfDay(Date.now()).slice(0, 8)} ${text}`)
 }
+
+export const timeOfDay = (time: number): string => new Date(time).toISOString().slice(11, 23)
 
 export function printFigure(title: string, value: number, unit: string, goal?: number): void {
   const isMissed = goal !== undefined && !(value <= goal)

@@ -4,24 +4,25 @@ import { dataUnit } from 'registry/ownership'
 import type { DeployCluster } from '../../docker/deploy/cluster.ts'
 import { Project } from '../../docker/deploy/project.ts'
 import { untilOwnership } from '../../docker/failover/worker.ts'
-import { createVolume, owner, pair, print, printFigure, standby, startCpuMeter } from './hosts.ts'
+import { createVolume, owner, pair, print, printFigure, printStatus, standby, startCpuMeter } from './hosts.ts'
 
 const projectCount = 10
 const cpuPercentMax = 5
 
-export async function measureIdleProjects(cluster: DeployCluster, minutes: number): Promise<void> {
-  const projects = Array.from({ length: projectCount }, (_, index) => new Project(cluster, `idle${index + 1}`))
+export async function measureIdleProjects(cluster: DeployCluster, prefix: string, minutes: number): Promise<void> {
+  const projects = Array.from({ length: projectCount }, (_, index) => new Project(cluster, `${prefix}-${index + 1}`))
   for (const project of projects) await deploy(project)
   // The first backups would otherwise fall into the measurement.
   for (const { name } of projects) await cluster.type(`docker rollcall backup now ${name}`)
   for (const { name } of projects)
     await untilOwnership(cluster, `${name}/${dataUnit}`, { owner, standby, isArmed: true })
-  print(`${projectCount} idle projects are armed.`)
+  print(`== ${projectCount} idle projects, ${minutes} minutes`)
   const ownerCpu = await startCpuMeter(cluster, owner)
   const standbyCpu = await startCpuMeter(cluster, standby)
   await setTimeout(minutes * 60_000)
   printFigure('CPU of the owner', await ownerCpu(), '% of a core', cpuPercentMax)
   printFigure('CPU of the standby', await standbyCpu(), '% of a core', cpuPercentMax)
+  await printStatus(cluster)
 }
 
 async function deploy(project: Project): Promise<void> {

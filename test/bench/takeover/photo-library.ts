@@ -1,9 +1,10 @@
-/** The write-once data of a shop: checks that each row of the table `photos` has its whole file, in the live data and in copies. */
+/** The photos of a shop: checks that each row of the table `photos` has its whole file, in the live data and in copies. */
 import assert from 'node:assert/strict'
 import { psql } from '../../docker/deploy/database.ts'
 import { type HostName, until } from '../../docker/hosts.ts'
+import { postgresPrograms } from './databases.ts'
 import { print } from './hosts.ts'
-import { postgresPrograms, type Shop, siteDirectory } from './shop.ts'
+import { type Shop, siteDirectory } from './shop.ts'
 import type { PhotoCheck } from './site/check-photos.ts'
 
 /** Paths of one host. */
@@ -91,8 +92,9 @@ export class PhotoLibrary {
       ...fault,
       lifetime: (deletions.get(fault.id) ?? Infinity) - fault.storedAt,
     }))
-    const broken = judged.filter(({ lifetime }) => lifetime > roundLength)
-    const lifetimes = judged.map(({ lifetime }) => lifetime).filter((lifetime) => lifetime <= roundLength)
+    const excusedLifetime = this.#shop.photos.isWriteOnce ? roundLength : -Infinity
+    const broken = judged.filter(({ lifetime }) => lifetime > excusedLifetime)
+    const lifetimes = judged.map(({ lifetime }) => lifetime).filter((lifetime) => lifetime <= excusedLifetime)
     const longest = lifetimes.length > 0 ? `, after at most ${Math.max(...lifetimes)} ms` : ''
     print(
       `${title}: ${rows} rows, ${broken.length} without their whole file, and ${lifetimes.length} more whose photo was stored and deleted within one round${longest}`,

@@ -1,5 +1,5 @@
 /**
- * Creates the photos 1 to COUNT, with the sizes of their rows in fill.sh.
+ * Creates the photos 1 to COUNT, with the sizes of their rows in fill-postgres.sh.
  *
  *   node fill-photos.ts DIRECTORY LAYOUT COUNT
  */

@@ -8,8 +8,8 @@ import { createHash } from 'node:crypto'
 import { appendFileSync, mkdirSync, renameSync, rmSync } from 'node:fs'
 import { createServer } from 'node:http'
 import { dirname } from 'node:path'
-import { Connection } from './connection.ts'
 import { type Layout, photoPath } from './photo-paths.ts'
+import { Connection } from './postgres.ts'
 
 const layout = process.argv[2] as Layout
 const database = new Connection()

@@ -1,14 +1,14 @@
 /**
- * Answers each request when PostgreSQL has committed the update of a random article. `/upload/NUMBER` also stores a file, and then its row.
+ * Answers each request when the database has committed the update of a random article. `/upload/NUMBER` also stores a file, and then its row.
  *
- *   node web.ts ROWS
+ *   node web.ts ROWS postgres|mariadb|sqlite
  */
 import { randomBytes, randomInt } from 'node:crypto'
 import { writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
-import { Connection } from './connection.ts'
 
 const rows = Number(process.argv[2])
+const { Connection }: typeof import('./postgres.ts') = await import(`./${process.argv[3]}.ts`)
 const database = new Connection()
 
 createServer(async ({ url = '' }, response) => {

@@ -2,7 +2,7 @@
 # Creates a database with ROWS articles, of which four fill a page. restic compresses their random digits to half the size.
 # The settings apply only here. They avoid the write-ahead log, which therefore starts as small as in a new database.
 #
-#   fill.sh ROWS PHOTOS
+#   fill-postgres.sh ROWS PHOTOS
 set -eu
 PATH=$(echo /usr/lib/postgresql/*/bin):$PATH
 initdb --username shop --no-sync
