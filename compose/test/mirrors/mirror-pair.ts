@@ -102,6 +102,10 @@ export class MirrorPair {
     this.#data = this.#newData()
   }
 
+  get sender(): MirrorSender {
+    return this.#sender
+  }
+
   /** By the mounted path. */
   get modes(): HostDataModes {
     return this.plan.dataModes ?? {}
