@@ -1,12 +1,12 @@
 /** Applies the rule to the events of one trace instance, and passes the suspects to the watches. The events are on only while a watch is open. */
 import fs from 'node:fs'
 import { FileSystemEvents } from './file-system-events.ts'
-import { KernelWatch } from './kernel-watch.ts'
+import { type KernelAbilities, KernelWatch } from './kernel-watch.ts'
 import { completeRule, type Rule, type RulePart } from './rule.ts'
 import type { FieldReader, TraceInstance } from './trace-instance.ts'
 import { Obstacle, type TrackedDisk } from './tracked-disk.ts'
 
-export interface ScratchFile {
+interface ScratchFile {
   descriptor: number
   inode: number
 }
@@ -28,8 +28,7 @@ export class EventFeed {
   readonly #instance: TraceInstance
   readonly #obstacle: () => string
   readonly #parts = new Map<string, RulePart>()
-  readonly #seesMappings: boolean
-  readonly #seesEndOfDirectWrites: boolean
+  readonly #abilities: KernelAbilities
   #disks: WatchedDisk[] = []
   #timer: NodeJS.Timeout | undefined
   /** The latest change of the kernel's settings. */
@@ -41,10 +40,15 @@ export class EventFeed {
     const isOffered = ({ events }: RulePart): boolean => events.every((event) => instance.has(event))
     this.#instance = instance
     this.#obstacle = obstacle
-    this.#seesMappings = isOffered(completeRule.fault) && isOffered(completeRule.faultAround)
-    this.#seesEndOfDirectWrites = isOffered(completeRule.endOfDirectWrite)
-    for (const part of Object.values(rule))
-      for (const event of isOffered(part) ? part.events : (part.olderEvents ?? part.events)) this.#handle(event, part)
+    this.#abilities = {
+      seesMappings: isOffered(completeRule.fault) && isOffered(completeRule.faultAround),
+      seesEndOfDirectWrites: isOffered(completeRule.endOfDirectWrite),
+      seesInodesOfAttributes: isOffered(completeRule.attributes),
+    }
+    for (const newest of Object.values(rule)) {
+      const part = isOffered(newest) ? newest : { ...newest, ...newest.older }
+      for (const event of part.events) this.#handle(event, part)
+    }
   }
 
   isWatched(device: number): boolean {
@@ -53,12 +57,12 @@ export class EventFeed {
 
   /** @returns a watch that gets all events from now on */
   async watch(tracked: TrackedDisk, openScratchFile: () => ScratchFile): Promise<KernelWatch> {
+    if (this.#isClosed) throw new Obstacle(this.#obstacle())
     const disk = this.#disks.find(({ device }) => device === tracked.device) ?? this.#add(tracked, openScratchFile())
     const watch = new KernelWatch({
       device: disk.device,
       events: disk.events,
-      seesMappings: this.#seesMappings,
-      seesEndOfDirectWrites: this.#seesEndOfDirectWrites,
+      ...this.#abilities,
       obstacle: this.#obstacle,
       drain: () => this.#drain(),
       probe: () => this.#probe(disk),
@@ -81,6 +85,8 @@ export class EventFeed {
     clearTimeout(this.#timer)
     for (const watch of this.#disks.flatMap(({ watches }) => [...watches])) watch.close()
     this.#instance.close()
+    // A change of the settings that is under way keeps the instance in the kernel.
+    this.#settings.finally(() => this.#instance.close()).catch(() => {})
   }
 
   #handle(event: string, part: RulePart): void {
@@ -88,19 +94,25 @@ export class EventFeed {
     const none: FieldReader = () => 0
     const deviceOf = this.#instance.readerOf(event, part.device)
     const readers = part.fields.map((name) => this.#instance.readerOf(event, name))
-    const [inodeOf = none, first = none, second = none, third = none] = readers
+    const [inodeOf = none, first = none, second = none] = readers
     const isByQueue = part.device === 'name'
     this.#parts.set(event, part)
     this.#instance.handle(event, (at) => {
       const device = deviceOf(at)
       for (const disk of this.#disks)
         if ((isByQueue ? disk.queue : disk.device) === device)
-          part.apply(disk.events, inodeOf(at), first(at), second(at), third(at))
+          part.apply(disk.events, inodeOf(at), first(at), second(at))
     })
   }
 
   #add(tracked: TrackedDisk, scratch: ScratchFile): WatchedDisk {
-    const disk = { ...tracked, events: new FileSystemEvents(), watches: new Set<KernelWatch>(), scratch, isProbed: false }
+    const disk = {
+      ...tracked,
+      events: new FileSystemEvents(),
+      watches: new Set<KernelWatch>(),
+      scratch,
+      isProbed: false,
+    }
     this.#disks.push(disk)
     this.#updateSettings()
     return disk
@@ -117,9 +129,11 @@ export class EventFeed {
 
   #updateSettings(): void {
     const write = async (): Promise<void> => {
-      if (this.#disks.length === 0 && !this.#isClosed) return this.#instance.disableAll()
-      for (const [event, part] of this.#parts)
-        if (this.#disks.length > 0) await this.#instance.enable(event, filterOf(part, this.#disks))
+      for (const [event, part] of this.#parts) {
+        if (this.#isClosed) return
+        if (this.#disks.length === 0) await this.#instance.disable(event)
+        else await this.#instance.enable(event, filterOf(part, this.#disks))
+      }
     }
     this.#settings = this.#settings.then(write, write)
     this.#settings.catch(() => this.#loseAll())

@@ -95,6 +95,10 @@ export class FileSystemEvents {
     if (!this.#isRecent(this.#accessesAtStart.get(inode)?.accessDrain)) this.#accessesAtStart.delete(inode)
   }
 
+  noteUnknownChange(): void {
+    this.#drained.isComplete = false
+  }
+
   endDrain(): DrainedEvents {
     const drained = this.#drained
     const marks = [this.#mapped, this.#direct, this.#accessesAtStart]

@@ -1,17 +1,21 @@
 /** Opens watches on the file systems that can be tracked, and remembers why the others cannot. */
 import fs from 'node:fs'
-import { dirname } from 'node:path'
+import { open } from 'node:fs/promises'
+import { basename, dirname } from 'node:path'
 import { messageOf } from 'rollcall-core/model/errors'
 import type { Place } from '../moves/survey.ts'
+import { blockSize } from '../trees/block-sums.ts'
 import { distrustClause, storeDistrust, storedDistrust } from './distrusted-kernels.ts'
 import { EventFeed } from './event-feed.ts'
-import { blockSize } from '../trees/block-sums.ts'
+import type { KernelWatch } from './kernel-watch.ts'
+import { pathOf, startPerlCalls } from './perl-calls.ts'
 import { completeRule, type Rule } from './rule.ts'
+import { runSelfTest } from './self-test.ts'
 import { removeInstance, TraceInstance } from './trace-instance.ts'
-import { Obstacle, obstacleOfPlace, openScratchFile, trackedDiskOf } from './tracked-disk.ts'
+import { Obstacle, obstacleOfPlace, openScratchFile, type TrackedDisk, trackedDiskOf } from './tracked-disk.ts'
 import type { Tracker, Watch } from './watch.ts'
 
-export interface TrackerOptions {
+interface TrackerOptions {
   /** Where the host's root directory is mounted. */
   root: string
   /** Where tracefs is mounted. */
@@ -27,15 +31,24 @@ export interface TrackerOptions {
   clock?: () => number
 }
 
-/** How long an obstacle and a passed self-test hold. */
+interface SelfTest {
+  /** @throws Obstacle */
+  outcome: Promise<void>
+  until: number
+}
+
+/** How long an obstacle and the outcome of a self-test hold. A passed test also holds while the file system has a watch. */
 const verdictLifetime = 5 * 60_000
 const tracefsType = 0x74726163
+const FS_ENCRYPT_FL = 0x800
 
 export class KernelTracker implements Tracker {
   readonly #options: TrackerOptions
   readonly #clock: () => number
-  /** By device. */
-  readonly #obstacles = new Map<number, { clause: string; until: number }>()
+  /** By path. */
+  readonly #obstacles = new Map<string, { clause: string; until: number }>()
+  /** By the kernel's number for the device. */
+  readonly #selfTests = new Map<number, SelfTest>()
   #starting: Promise<EventFeed> | undefined
   #feed: EventFeed | undefined
   /** Why nothing is tracked any longer, or ''. */
@@ -49,19 +62,19 @@ export class KernelTracker implements Tracker {
   }
 
   async watch(place: Place): Promise<Watch | { obstacle: string }> {
-    const known = this.#obstacles.get(place.device)
+    const known = this.#obstacles.get(place.path)
     const obstacle = this.#end || obstacleOfPlace(place) || (known && known.until > this.#clock() ? known.clause : '')
     if (obstacle) return { obstacle }
     try {
       const watch = await this.#open(place)
-      this.#obstacles.delete(place.device)
+      this.#obstacles.delete(place.path)
       return this.#end ? { obstacle: this.#end } : watch
     } catch (error) {
       if (this.#end) return { obstacle: this.#end }
       const clause = error instanceof Obstacle ? error.message : `tracking could not start (${messageOf(error)})`
-      if (clause !== this.#obstacles.get(place.device)?.clause)
+      if (clause !== this.#obstacles.get(place.path)?.clause)
         this.#options.log('info', `the changes in ${place.path} are not tracked, because ${clause}`)
-      this.#obstacles.set(place.device, { clause, until: this.#clock() + verdictLifetime })
+      this.#obstacles.set(place.path, { clause, until: this.#clock() + verdictLifetime })
       return { obstacle: clause }
     }
   }
@@ -94,7 +107,36 @@ export class KernelTracker implements Tracker {
       throw error
     })
     const feed = await this.#starting
-    return feed.watch(disk, () => openScratchFile(disk, place))
+    await refuseEncryption(root, place)
+    const openWatch = (): Promise<KernelWatch> => feed.watch(disk, () => openScratchFile(disk, place))
+    const known = this.#selfTests.get(disk.device)
+    if (known && known.until <= this.#clock() && !feed.isWatched(disk.device)) this.#selfTests.delete(disk.device)
+    const watch = await openWatch()
+    try {
+      if (!this.#options.skipsSelfTest)
+        await this.#selfTests.getOrInsertComputed(disk.device, () => this.#startSelfTest(disk, openWatch)).outcome
+    } catch (error) {
+      watch.close()
+      throw error
+    }
+    // The events and losses of the self-test do not concern the reader.
+    watch.take()
+    return watch
+  }
+
+  #startSelfTest({ scratchParent }: TrackedDisk, openWatch: () => Promise<KernelWatch>): SelfTest {
+    const run = async (): Promise<void> => {
+      const scratchPath = `${scratchParent}/.${basename(instancePathOf(this.#options))}-self-test`
+      const watch = await openWatch()
+      await runSelfTest(watch, scratchPath).finally(() => watch.close())
+    }
+    const selfTest: SelfTest = {
+      until: Infinity,
+      outcome: run().finally(() => {
+        selfTest.until = this.#clock() + verdictLifetime
+      }),
+    }
+    return selfTest
   }
 
   async #start(): Promise<EventFeed> {
@@ -117,6 +159,14 @@ export class KernelTracker implements Tracker {
       throw error
     }
   }
+}
+
+/** An encrypted directory passes its flag on. Misses the directories that are encrypted further down. */
+async function refuseEncryption(root: string, { path, existing, type }: Place): Promise<void> {
+  if (type === 'other') throw new Obstacle(`${path} is neither a file nor a directory`)
+  await using handle = await open(root + existing, fs.constants.O_NONBLOCK)
+  using perl = startPerlCalls()
+  if ((await perl.call('flags', pathOf(handle))) & FS_ENCRYPT_FL) throw new Obstacle(`ext4 encrypts ${path}`)
 }
 
 /** Removes what a killed process has left in the kernel. */

@@ -5,13 +5,18 @@ import { findMappedInodes } from './mappings.ts'
 import { Suspects } from './suspects.ts'
 import type { Watch } from './watch.ts'
 
+/** What older kernels lack. */
+export interface KernelAbilities {
+  seesMappings: boolean
+  seesEndOfDirectWrites: boolean
+  seesInodesOfAttributes: boolean
+}
+
 /** What a watch needs from its tracker. */
-export interface WatchSource {
+interface WatchSource extends KernelAbilities {
   /** The kernel's number for the device. */
   device: number
   events: FileSystemEvents
-  seesMappings: boolean
-  seesEndOfDirectWrites: boolean
   obstacle(): string
   /** Passes all events until now to `receive`. Never throws. */
   drain(): void
@@ -27,6 +32,8 @@ export class KernelWatch implements Watch {
   /** If set, collects the blocks that the ends of direct writes have named. */
   endedWrites: Suspects | undefined
   readonly seesEndOfDirectWrites: boolean
+  /** If false, each change of an extended attribute on the file system is a loss. */
+  readonly seesInodesOfAttributes: boolean
   readonly #source: WatchSource
   /** Undefined after a loss. */
   #suspects: Suspects | undefined = new Suspects()
@@ -38,6 +45,7 @@ export class KernelWatch implements Watch {
   constructor(source: WatchSource) {
     this.#source = source
     this.seesEndOfDirectWrites = source.seesEndOfDirectWrites
+    this.seesInodesOfAttributes = source.seesInodesOfAttributes
   }
 
   get obstacle(): string {
@@ -50,11 +58,15 @@ export class KernelWatch implements Watch {
 
   take(): Suspects | undefined {
     if (this.obstacle) return undefined
-    this.#source.drain()
+    this.drain()
     const suspects = this.#suspects
     this.#suspects = new Suspects()
     this.#ranges = 0
     return suspects
+  }
+
+  drain(): void {
+    this.#source.drain()
   }
 
   probe(): void {

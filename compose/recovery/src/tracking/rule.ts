@@ -8,15 +8,15 @@ import type { FileSystemEvents } from './file-system-events.ts'
 export interface RulePart {
   /** The kernel must have all these events, which have the same fields. */
   events: readonly string[]
-  /** What replaces `events` on a kernel that lacks them. An empty list makes the part optional. */
-  olderEvents?: readonly string[]
+  /** What differs on a kernel that lacks them. Without this field, such a kernel cannot be tracked. */
+  older?: Partial<RulePart>
   /** The field that names the file system. `name` has the name of the disk's queue for writeback. */
   device: 'dev' | 's_dev' | 'name'
   /** A condition in the language of the kernel's filters. */
   condition?: string
-  /** The inode, and at most three more fields, which become the arguments of `apply`. */
-  fields: readonly [inode: string, ...others: string[]]
-  apply(fileSystem: FileSystemEvents, inode: number, first: number, second: number, third: number): void
+  /** The inode, and at most two more fields, which become the arguments of `apply`. */
+  fields: readonly string[]
+  apply(fileSystem: FileSystemEvents, inode: number, first: number, second: number): void
 }
 
 export type Rule = Partial<Record<keyof typeof completeRule, RulePart>>
@@ -25,6 +25,7 @@ const folioBlocksMax = 512
 const IOMAP_WRITE = 1
 const IOMAP_ZERO = 2
 const IOCB_WRITE = 1 << 18
+const EXT4_HT_XATTR = 10
 const EAGAIN = 11
 
 const suspectBytes: RulePart['apply'] = (fileSystem, inode, position, length) =>
@@ -41,7 +42,7 @@ export const completeRule = {
   /** The first access to a page of a mapping. */
   fault: {
     events: ['filemap/mm_filemap_fault'],
-    olderEvents: [],
+    older: { events: [] },
     device: 's_dev',
     fields: ['i_ino'],
     apply: (fileSystem, inode) => fileSystem.markMapped(inode),
@@ -49,7 +50,7 @@ export const completeRule = {
   /** A read maps the cached pages around it, and a store to those pages then causes no `fault`. */
   faultAround: {
     events: ['filemap/mm_filemap_map_pages'],
-    olderEvents: [],
+    older: { events: [] },
     device: 's_dev',
     fields: ['i_ino'],
     apply: (fileSystem, inode) => fileSystem.markMapped(inode),
@@ -57,7 +58,7 @@ export const completeRule = {
   /** The event has no size. A folio is aligned to its size, so the lowest bit of the index limits that size. */
   dirtyFolio: {
     events: ['writeback/writeback_dirty_folio'],
-    olderEvents: ['writeback/writeback_dirty_page'],
+    older: { events: ['writeback/writeback_dirty_page'] },
     device: 'name',
     fields: ['ino', 'index'],
     apply: (fileSystem, inode, index) => {
@@ -76,7 +77,7 @@ export const completeRule = {
   /** Has the length, but does not tell a write from a read. */
   directAccessAtStart: {
     events: ['iomap/iomap_dio_rw_begin'],
-    olderEvents: [],
+    older: { events: [] },
     device: 'dev',
     condition: 'pos == 0',
     fields: ['ino', 'count'],
@@ -85,7 +86,7 @@ export const completeRule = {
   /** Only asynchronous writes have this flag. A write that has failed may have changed a part, and the event does not say which. */
   endOfDirectWrite: {
     events: ['iomap/iomap_dio_complete'],
-    olderEvents: [],
+    older: { events: [] },
     device: 'dev',
     condition: `ki_flags & ${IOCB_WRITE}`,
     fields: ['ino', 'pos', 'ret'],
@@ -120,6 +121,15 @@ export const completeRule = {
   metadata: {
     events: ['ext4/ext4_mark_inode_dirty'],
     device: 'dev',
+    fields: ['ino'],
+    apply: (fileSystem, inode) => fileSystem.suspectBytes(inode, 0, 0),
+  },
+  /** A change of an extended attribute or an ACL causes only the start of a transaction. Linux 6.1 does not name the inode. */
+  attributes: {
+    events: ['ext4/ext4_journal_start_inode'],
+    older: { events: ['jbd2/jbd2_handle_start'], fields: [], apply: (fileSystem) => fileSystem.noteUnknownChange() },
+    device: 'dev',
+    condition: `type == ${EXT4_HT_XATTR}`,
     fields: ['ino'],
     apply: (fileSystem, inode) => fileSystem.suspectBytes(inode, 0, 0),
   },

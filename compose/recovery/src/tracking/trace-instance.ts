@@ -41,7 +41,6 @@ export class TraceInstance {
   /** After this many pages, a drain has read all that a CPU's buffer had at the start of the drain. */
   readonly #pagesPerDrainMax: number
   readonly #handlers: ((event: number) => void)[] = []
-  readonly #events: string[] = []
   readonly #descriptors: number[] = []
   readonly #text = Buffer.alloc(1024)
   readonly #buffers: CpuBuffer[]
@@ -108,7 +107,6 @@ export class TraceInstance {
   /** The event stays off until `enable`. */
   handle(event: string, handler: (event: number) => void): void {
     this.#handlers[Number(/^ID: (\d+)/m.exec(this.#formatOf(event))?.[1])] = handler
-    this.#events.push(event)
   }
 
   /** Replaces the filter of an enabled event without a gap. */
@@ -117,8 +115,8 @@ export class TraceInstance {
     await writeFile(`${this.#path}/events/${event}/enable`, '1')
   }
 
-  async disableAll(): Promise<void> {
-    for (const event of this.#events) await writeFile(`${this.#path}/events/${event}/enable`, '0')
+  async disable(event: string): Promise<void> {
+    await writeFile(`${this.#path}/events/${event}/enable`, '0')
   }
 
   /** Calls the handlers for all events until now. `isComplete` is false if an event since the previous drain may be missing. */
@@ -188,7 +186,7 @@ export class TraceInstance {
 
   #handlePage(end: number): void {
     const page = this.#page
-    for (let at = this.#dataOffset; at < end; ) {
+    for (let at = this.#dataOffset; at < end;) {
       const header = page.getUint32(at, true)
       const type = header & 31
       if (type > recordTypes.padding) at += 8

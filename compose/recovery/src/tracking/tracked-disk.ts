@@ -19,7 +19,7 @@ export interface TrackedDisk {
 /** The message is a clause in lower case. */
 export class Obstacle extends Error {}
 
-const O_TMPFILE = 0o20000000 | fs.constants.O_DIRECTORY
+export const O_TMPFILE = 0o20000000 | fs.constants.O_DIRECTORY
 const sectorSize = 512
 
 /** Touches no disk. @returns a clause, or '' */
