@@ -2,7 +2,7 @@
  * Compares the original with its staged copy, and writes the changes for that copy in the format of `trees/changes.ts`.
  *
  * `TreePass` needs the whole tree in memory, because the mirror lies on another host. This pass looks at the copy itself, and works in
- * slices, so that a backup of millions of files fits a small host.
+ * slices, so that a backup of millions of files fits a small host. With a scope, the pass visits only what the kernel's events name.
  */
 import fs, { type BigIntStats } from 'node:fs'
 import type { Millis } from 'registry/model'
@@ -10,7 +10,15 @@ import { nameOf, toBuffer, toBytes } from 'rollcall-core/files/byte-paths'
 import { type Change, ChangeWriter, type Sink, type Source } from '../trees/changes.ts'
 import { Fingerprints, fingerprintOf } from '../trees/fingerprints.ts'
 import { inodeOf, type ListedEntry, listedEntryOf, metadataOf, readAttributes } from '../trees/tree.ts'
-import { type FoundEntry, nativePath, unlessVanished, type WalkSettings, walkTree } from '../trees/walk.ts'
+import {
+  type FoundEntry,
+  nativePath,
+  unlessVanished,
+  type VisitEntries,
+  type WalkSettings,
+  walkTree,
+} from '../trees/walk.ts'
+import { blocksToCompare, type PassObserver, type PassScope } from './copy-tracking.ts'
 import type { LocalFiles } from './local-files.ts'
 
 export type IsStampSettled = (entry: Pick<ListedEntry, 'changedAt' | 'mode'>, fingerprint: bigint) => boolean
@@ -20,6 +28,11 @@ interface CopyPassSettings extends WalkSettings {
   copy: string
   files: LocalFiles
   known: Fingerprints
+  /** `known` says nothing about the entries below these paths. A pass with a scope adds the directories that it finds replaced. */
+  replacedDirectories: Set<string>
+  observer: PassObserver | undefined
+  /** Requires `isStrict` to be false. */
+  scope: PassScope | undefined
   hasReliableTimes: boolean
   isSettled: IsStampSettled
   /** If set, the pass also compares the content of the known files, and reports each difference that a settled stamp has hidden. */
@@ -33,6 +46,8 @@ interface CopyPassSettings extends WalkSettings {
 /** The directory whose entries the pass is visiting. */
 interface Parent {
   isInCopy: boolean
+  /** Whether this directory, or a directory above it, is among `replacedDirectories`. */
+  isReplaced: boolean
   /** The names in the copy that the walk has not found so far. */
   surplus: Set<string>
   /** Whether the changes disturb the mtime. */
@@ -56,7 +71,7 @@ export class CopyPass {
   readonly #firstNames = new Map<string, { path: string; inode: bigint | undefined }>()
   /** Names that share a file in the copy may have become separate files. Only the first name may use the shared file. */
   readonly #usedInodes = new Set<bigint>()
-  #parent: Parent = { isInCopy: true, surplus: new Set(), isDisturbed: false }
+  #parent: Parent = { isInCopy: true, isReplaced: false, surplus: new Set(), isDisturbed: false }
   /** The entries of this slice that the pass has put without their extended attributes. */
   readonly #changed: { listed: ListedEntry; fingerprint: bigint }[] = []
   readonly #links: Change[] = []
@@ -71,19 +86,28 @@ export class CopyPass {
       directory: (found, visitEntries) => this.#visitDirectory(found, visitEntries),
       other: (found) => this.#visitOther(found),
     })
+    if (this.entryCount === 0) this.#settings.observer?.noteVanished('')
     await this.#endSlice()
   }
 
-  async #visitDirectory(found: FoundEntry, visitEntries: () => Promise<void>): Promise<void> {
+  async #visitDirectory(found: FoundEntry, visitEntries: VisitEntries): Promise<void> {
+    const { replacedDirectories, observer, scope } = this.#settings
     const { path } = found
     const copy = await this.#enter(path)
     const isInCopy = copy?.isDirectory() === true
     if (!isInCopy) await this.#put(listedEntryOf(found), 'new')
-    const names = isInCopy ? fs.readdirSync(nativePath(this.#settings.copy + path), 'latin1') : []
     const outer = this.#parent
-    const directory: Parent = { isInCopy, surplus: new Set(names), isDisturbed: false }
+    const isPartial = scope !== undefined && isInCopy && scope.isCopied(found)
+    if (scope && !isPartial && !outer.isReplaced) replacedDirectories.add(path)
+    const isReplaced = outer.isReplaced || replacedDirectories.has(path)
+    const directory: Parent = { isInCopy, isReplaced, surplus: new Set(), isDisturbed: false }
     this.#parent = directory
-    await visitEntries()
+    await visitEntries((readNames) => {
+      if (isPartial) return this.#suspectNamesIn(found, scope, readNames)
+      if (isInCopy) directory.surplus = this.#namesInCopy(path)
+      return readNames()
+    })
+    observer?.noteCopied(found, false)
     this.#parent = outer
     for (const name of directory.surplus) await this.#writer.add(['remove', `${path}/${name}`])
     const fingerprint = copyFingerprintOf(found, this.#settings.hasReliableTimes)
@@ -92,18 +116,35 @@ export class CopyPass {
     else await this.#change(found, fingerprint, 'kept')
   }
 
+  /** The entry that loses or exchanges a name gets an event itself, so the other names that both directories have need no visit. */
+  #suspectNamesIn(found: FoundEntry, scope: PassScope, readNames: () => string[]): string[] {
+    const selected = [...(scope.selection.get(found.path) ?? [])]
+    const surplus = scope.suspectOf(found) ? this.#namesInCopy(found.path) : undefined
+    const added = surplus ? [...new Set(readNames())].filter((name) => !surplus.delete(name)) : []
+    this.#parent.surplus = new Set([...(surplus ?? []), ...selected])
+    return [...added, ...selected]
+  }
+
+  #namesInCopy(path: string): Set<string> {
+    return new Set(fs.readdirSync(nativePath(this.#settings.copy + path), 'latin1'))
+  }
+
   async #visitOther(found: FoundEntry): Promise<void> {
+    const { observer, scope } = this.#settings
     const { path, stats } = found
     const copy = await this.#enter(path)
-    const key = stats.nlink > 1 ? inodeOf(stats) : ''
+    const key = stats.nlink > 1 ? `${inodeOf(stats)} ${stats.birthtimeNs}` : ''
     const first = this.#firstNames.get(key)
     if (first) {
+      observer?.noteCopied(found, false)
       if (copy && copy.ino === first.inode) return
       this.#parent.isDisturbed = true
       this.#links.push(['link', path, first.path])
       return
     }
-    const own = copy && !this.#usedInodes.has(copy.ino) ? copy : undefined
+    // A pass with a scope may never get to the other names of the copy.
+    const isShared = copy && (this.#usedInodes.has(copy.ino) || (copy.nlink > 1 && scope?.isCopied(found) === false))
+    const own = isShared ? undefined : copy
     if (own && own.nlink > 1) this.#usedInodes.add(own.ino)
     const fingerprint = copyFingerprintOf(found, this.#settings.hasReliableTimes)
     const isKnown = this.#isKnown(fingerprint, found, own) && own?.size === stats.size
@@ -112,8 +153,9 @@ export class CopyPass {
     if (stats.isFile() && !isTrusted) source = await this.#readFile(found, fingerprint, own, isKnown)
     else if (isKnown) this.#remember(fingerprint, found)
     else await this.#change(found, fingerprint, 'new')
-    if (key && source !== undefined)
-      this.#firstNames.set(key, { path, inode: source === 'kept' ? own?.ino : undefined })
+    if (source === undefined) return
+    observer?.noteCopied(found, stats.isFile() && !isTrusted)
+    if (key) this.#firstNames.set(key, { path, inode: source === 'kept' ? own?.ino : undefined })
   }
 
   /** @returns the entry of the copy */
@@ -132,11 +174,12 @@ export class CopyPass {
     copy: BigIntStats | undefined,
     isKnown: boolean,
   ): Promise<Source | undefined> {
-    const { top, files, isStrict, signal, onHiddenDifference } = this.#settings
+    const { top, files, isStrict, signal, observer, scope, onHiddenDifference } = this.#settings
     const { path, stats } = found
-    const open = (): number => fs.openSync(found.source, O_RDONLY | O_NOFOLLOW | O_NONBLOCK)
+    const flags = O_RDONLY | O_NOFOLLOW | O_NONBLOCK | (observer?.openFlagsOf(found) ?? 0)
+    const open = (): number => fs.openSync(found.source, flags)
     const file = unlessVanished(toBytes(top) + path, open, isStrict)
-    if (file === undefined) return undefined
+    if (file === undefined) return this.#noteVanished(path)
     const start = performance.now()
     try {
       const opened = fs.fstatSync(file, { bigint: true })
@@ -155,7 +198,12 @@ export class CopyPass {
       if (clone !== undefined) return source
       if (!isChecked) await files.reserve(Number(stats.blocks - (updated?.blocks ?? 0n)) * 512)
       const place = updated && nativePath(this.#settings.copy + path)
-      await files.compare(original, place, async ({ position, length, bytes }) => {
+      const blocks =
+        updated && scope?.isCopied(found)
+          ? blocksToCompare(scope.suspectOf(found), stats.size, updated.size)
+          : undefined
+      if (!blocks?.isEmpty) await scope?.prepareReading(found, file)
+      await files.compare(original, place, blocks, async ({ position, length, bytes }) => {
         await announce()
         await this.#writer.add([bytes ? 'blocks' : 'zeros', position, length], bytes)
       })
@@ -203,11 +251,13 @@ export class CopyPass {
 
   /** A copy that an abandoned pass has written to has another mtime. */
   #isKnown(fingerprint: bigint, { stats }: FoundEntry, copy: BigIntStats | undefined): boolean {
+    if (this.#parent.isReplaced) return false
     return comparedFields.every((field) => copy?.[field] === stats[field]) && this.#settings.known.has(fingerprint)
   }
 
   #noteVanished(path: string): undefined {
-    const { top, isStrict } = this.#settings
+    const { top, isStrict, observer } = this.#settings
+    observer?.noteVanished(path)
     if (isStrict) throw new Error(`another program has replaced ${top}${toBuffer(path)} during the copy`)
   }
 }

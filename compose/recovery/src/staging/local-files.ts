@@ -4,7 +4,9 @@
  */
 import fs from 'node:fs'
 import { isTurnOver, nextTurn } from '../system/turns.ts'
+import type { BlockRanges } from '../trees/block-ranges.ts'
 import {
+  alignedBuffer,
   blockSize,
   type ChangedBlocks,
   type FileReading,
@@ -27,8 +29,10 @@ const { O_RDONLY, O_NOFOLLOW, COPYFILE_FICLONE_FORCE } = fs.constants
 const largeFileMin = 1e6
 /** The services write too, so a pass looks at the free space again after this many bytes. */
 const allowanceMax = 64e6
+/** To read this much is cheaper than to ask for the holes. */
+const shortRangeMax = 16e6
 const zeros = Buffer.alloc(blockSize)
-const wanted = Buffer.alloc(regionSize)
+const wanted = alignedBuffer(regionSize)
 const present = Buffer.alloc(regionSize)
 
 export class LocalFiles {
@@ -66,19 +70,25 @@ export class LocalFiles {
     return undefined
   }
 
-  /** @param place of the copy; undefined for a new file @param onChange gets the differences, in the order of their positions */
+  /**
+   * @param place of the copy; undefined for a new file
+   * @param blocks limits the comparison
+   * @param onChange gets the differences, in the order of their positions
+   */
   async compare(
     original: FileReading,
     place: string | Buffer | undefined,
+    blocks: BlockRanges | undefined,
     onChange: (change: ChangedBlocks) => Promise<void>,
   ): Promise<void> {
     const file = place === undefined ? undefined : fs.openSync(place, O_RDONLY | O_NOFOLLOW)
     try {
       const copy = file === undefined ? undefined : { file, size: original.size, signal: original.signal }
-      for (const region of original.size <= regionSize ? [0] : await regionsOf(original, copy)) {
+      for await (const { position, end } of piecesOf(original, copy, blocks)) {
         if (isTurnOver()) await nextTurn()
         original.signal?.throwIfAborted()
-        for (const change of differencesAt(region * regionSize, original, copy)) await onChange(change)
+        const changes = differencesAt(position, { ...original, size: end }, copy && { ...copy, size: end })
+        for (const change of changes) await onChange(change)
       }
     } finally {
       if (file !== undefined) fs.closeSync(file)
@@ -89,6 +99,26 @@ export class LocalFiles {
     if (bytes <= 0) return
     if (bytes > this.#allowance) this.#allowance = Math.min(await this.#settings.requireRoom(bytes), allowanceMax)
     this.#allowance -= bytes
+  }
+}
+
+/** Divides the blocks at the borders of the regions. The positions are in bytes. */
+async function* piecesOf(
+  original: FileReading,
+  copy: FileReading | undefined,
+  blocks: BlockRanges | undefined,
+): AsyncIterable<{ position: number; end: number }> {
+  const blockCount = Math.ceil(original.size / blockSize)
+  for (const [firstBlock, endBlock] of blocks?.below(blockCount) ?? [[0, blockCount] as const]) {
+    const start = firstBlock * blockSize
+    const end = Math.min(endBlock * blockSize, original.size)
+    const regions = [Math.floor(start / regionSize), Math.ceil(end / regionSize)] as const
+    const chosen =
+      end - start <= shortRangeMax
+        ? Array.from({ length: regions[1] - regions[0] }, (_, at) => regions[0] + at)
+        : await regionsOf({ ...original, regions }, copy && { ...copy, regions })
+    for (const region of chosen)
+      yield { position: Math.max(start, region * regionSize), end: Math.min(end, (region + 1) * regionSize) }
   }
 }
 

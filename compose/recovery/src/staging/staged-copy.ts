@@ -2,7 +2,7 @@
  * A local copy of a file or directory that is brought up to date in passes, so that each pass costs only what has changed.
  *
  * A pass skips a file whose inode and ctime are those that the previous pass has noted, and notes only settled stamps. The copy is written
- * by the same code as a mirror.
+ * by the same code as a mirror. A pass that follows the kernel's events notes no stamps, so the next backup compares those files in full.
  */
 import fs from 'node:fs'
 import { posix } from 'node:path'
@@ -10,7 +10,8 @@ import { PassThrough } from 'node:stream'
 import { toBuffer, toBytes } from 'rollcall-core/files/byte-paths'
 import { Channel } from 'rollcall-core/protocol/channel'
 import type { MountCost } from '../data/crowded-mounts.ts'
-import { removePaths, runProgram } from '../system/programs.ts'
+import { flushFileSystem, removePaths, runProgram } from '../system/programs.ts'
+import type { Watch } from '../tracking/watch.ts'
 import { CopyWriter } from '../trees/apply-changes.ts'
 import type { Writers } from '../trees/direct-writes.ts'
 import { Fingerprints } from '../trees/fingerprints.ts'
@@ -18,6 +19,7 @@ import { quietUntilNow, settleTree } from '../trees/settled-stamps.ts'
 import { isFile } from '../trees/tree.ts'
 import type { Selection } from '../trees/walk.ts'
 import { CopyPass, copyFingerprintOf, type IsStampSettled } from './copy-pass.ts'
+import { CopyTracking, type PassScope } from './copy-tracking.ts'
 import { LocalFiles, type LocalSettings } from './local-files.ts'
 
 export interface CopyRules extends Pick<LocalSettings, 'requireRoom'> {
@@ -32,12 +34,26 @@ export interface CopyRules extends Pick<LocalSettings, 'requireRoom'> {
   spareMemory: { bytes: number }
 }
 
+interface PassKind {
+  isFinal: boolean
+  signal?: AbortSignal | undefined
+  /** Undefined for a full pass. */
+  scope?: PassScope | undefined
+}
+
 interface Batch {
   changes: Buffer
   endsSlice: boolean
 }
 
 const btrfsType = 0x9123683e
+/** If the original keeps changing in the pause, a full pass follows. */
+const frozenPassesMax = 3
+/**
+ * A pass flushes its file after this many bytes, and the file system after four times as many bytes of smaller files. With many dirty pages,
+ * Linux would block the worker's writes, and the next flush would hold up the service's fsync, for which each freeze waits.
+ */
+const unflushedBytesMax = 16e6
 
 export class StagedCopy {
   /** Even so, a single file may refuse to be cloned. */
@@ -51,6 +67,10 @@ export class StagedCopy {
   #rules!: CopyRules
   #clonePaths: string[] | undefined
   #known = new Fingerprints()
+  /** See `CopyPassSettings`. */
+  #replacedDirectories = new Set<string>()
+  #tracking: CopyTracking | undefined
+  #unflushedBytes = 0
   #isSettled: IsStampSettled = () => false
   #precopyCount = 0
   /** Set until a pass has made the requested check. */
@@ -58,7 +78,7 @@ export class StagedCopy {
   /** The changes that the last pass has left to `complete`. */
   #batches: Batch[] = []
   #writer: CopyWriter | undefined
-  #lastPass: { fingerprints: Fingerprints; largeClones: readonly string[] } | undefined
+  #lastPass: { fingerprints: Fingerprints; isFull: boolean; largeClones: readonly string[] } | undefined
 
   /** @param directory only this object changes it. The copy gets the name of the original */
   constructor(original: string, directory: string) {
@@ -77,8 +97,14 @@ export class StagedCopy {
     this.#onHiddenDifference = onHiddenDifference
   }
 
-  /** Call before the passes of each backup. */
-  async begin(rules: CopyRules): Promise<void> {
+  /** For one backup. The caller closes the result. */
+  trackingWith(watch: Watch): CopyTracking {
+    return new CopyTracking(watch, this.#original, this.#directory)
+  }
+
+  /** Call before the passes of each backup. @param tracking must be restarted before this call, and before each further `precopy` */
+  async begin(rules: CopyRules, tracking?: CopyTracking): Promise<void> {
+    this.#tracking = tracking
     this.#rules = rules
     this.#precopyCount = 0
     this.cost = { files: 0, duration: 0 }
@@ -89,13 +115,28 @@ export class StagedCopy {
   /** Copies while the service runs. */
   async precopy(): Promise<void> {
     if (this.#precopyCount++ > 0) await this.#settle()
-    await this.#read(false)
+    await this.#read({ isFinal: false })
     await this.complete()
   }
 
-  /** Call while nothing writes to the original. */
+  /** Copies what the tracking has collected, while the service runs. */
+  async catchUp(): Promise<void> {
+    await this.#read({ isFinal: false, scope: this.#tracking?.beginPass({ isFrozen: false }) })
+    await this.complete()
+  }
+
+  /** Call while nothing writes to the original, and after the tracking has collected the events. */
   async finalPass(signal?: AbortSignal): Promise<void> {
-    await this.#read(true, signal)
+    const tracking = this.#tracking
+    for (let count = 0; tracking?.isComplete && count < frozenPassesMax; count++) {
+      await this.#read({ isFinal: true, signal, scope: tracking.beginPass({ isFrozen: true }) })
+      // Requests that a process has queued go on while the process is frozen.
+      await tracking.collect({ ignoresReadings: true })
+      if (tracking.isComplete && !tracking.hasSuspects) return
+      await this.complete()
+    }
+    this.#tracking = undefined
+    await this.#read({ isFinal: true, signal })
   }
 
   /** Call after the freeze. Never reads the original. */
@@ -103,6 +144,7 @@ export class StagedCopy {
     for (const batch of this.#batches.splice(0)) await this.#apply(batch)
     await removePaths([this.#scratch])
     this.#known = this.#lastPass?.fingerprints ?? new Fingerprints()
+    if (this.#lastPass?.isFull) this.#replacedDirectories = new Set()
   }
 
   /** Call between backups. Removes the clones of busy files, because each write to a shared block fragments the original. */
@@ -112,6 +154,7 @@ export class StagedCopy {
     this.#writer = undefined
     this.#batches = []
     this.#lastPass = undefined
+    this.#tracking = undefined
     if (fs.existsSync(this.#scratch)) await removePaths([this.#scratch])
     else if (pass && this.#precopyCount > 0)
       for (const path of pass.largeClones) await fs.promises.unlink(toBuffer(toBytes(this.#top) + path))
@@ -144,7 +187,8 @@ export class StagedCopy {
   }
 
   /** A scattered write can wait for the disk, so the final pass holds as many changes in memory as it may. */
-  async #read(isFinal: boolean, signal?: AbortSignal): Promise<void> {
+  async #read({ isFinal, signal, scope }: PassKind): Promise<void> {
+    const known = this.#known
     const { excluded, hasReliableTimes, requireRoom } = this.#rules
     const spareMemory = isFinal ? this.#rules.spareMemory : { bytes: 0 }
     const add = async (batch: Batch): Promise<void> => {
@@ -154,6 +198,7 @@ export class StagedCopy {
         const oldest = this.#batches.shift() as Batch
         spareMemory.bytes += oldest.changes.length
         await this.#apply(oldest)
+        if (!isFinal) await this.#limitUnflushed(oldest.changes.length)
       }
     }
     fs.mkdirSync(this.#scratch, 0o700)
@@ -162,13 +207,16 @@ export class StagedCopy {
       top: this.#original,
       excluded,
       selection: this.#rules.selection,
-      isStrict: isFinal,
+      isStrict: isFinal && scope === undefined,
       signal,
       copy: toBytes(this.#top),
       files,
-      known: this.#known,
+      known,
+      replacedDirectories: this.#replacedDirectories,
+      observer: this.#tracking,
+      scope,
       hasReliableTimes,
-      isSettled: this.#isSettled,
+      isSettled: scope ? () => false : this.#isSettled,
       onHiddenDifference: hasReliableTimes ? this.#onHiddenDifference : undefined,
       sink: (changes) => add({ changes, endsSlice: false }),
       endSlice: (changes) => add({ changes, endsSlice: true }),
@@ -184,7 +232,16 @@ export class StagedCopy {
       const duration = isFinal ? performance.now() - start - pass.contentDuration : 0
       this.cost = { files: Math.max(this.cost.files, pass.entryCount), duration }
     }
-    this.#lastPass = { fingerprints: pass.fingerprints, largeClones: files.largeClones }
+    const isFull = scope === undefined
+    this.#lastPass = { fingerprints: isFull ? pass.fingerprints : known, isFull, largeClones: files.largeClones }
+  }
+
+  async #limitUnflushed(addedBytes: number): Promise<void> {
+    this.#unflushedBytes += addedBytes
+    this.#unflushedBytes -= (await this.#writer?.flushFile(unflushedBytesMax)) ?? 0
+    if (this.#unflushedBytes < 4 * unflushedBytesMax) return
+    await flushFileSystem(this.#directory)
+    this.#unflushedBytes = 0
   }
 
   /** The end of a slice sets the mtimes, after which the copy no longer shows what an abandoned pass has changed. */

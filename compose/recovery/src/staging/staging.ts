@@ -22,6 +22,7 @@ import { KeptCopies, type KeptCopy } from './kept-copies.ts'
 import { EditSearch } from './links/edit-search.ts'
 import { LinkTrees, linksFolder } from './links/link-trees.ts'
 import { StagedWriteOnce } from './links/staged-write-once.ts'
+import { type MomentPart, MomentPasses } from './moment-passes.ts'
 import type { CopyRules } from './staged-copy.ts'
 
 export class NoRoomForCopy extends Error {}
@@ -88,9 +89,6 @@ export interface StagedBackup {
   release(): Promise<void>
 }
 
-/** After a longer pass, another pass copies what has changed meanwhile. */
-const shortPass: Millis = 10_000
-const passesMax = 3
 /** A pause is repeated for an edited file that has appeared just before the pause. */
 const pausesMax = 3
 const deferredBytesMax = 24e6
@@ -219,29 +217,32 @@ export class Stagings {
     const { writers, limit } = freezeOf(parts, request)
     const copies = allCopiesOf(parts)
     const trees = [...parts.writeOnce.values()]
-    const { now } = this.#context
+    const { now, tracker } = this.#context
     const spareMemory = { bytes: deferredBytesMax }
-    for (const copy of copies) {
-      const rules = this.#rulesOf(copy, request.excluded, hasReliableTimes(copy.item.place), spareMemory)
-      await copy.content.begin({ ...rules, selection: trees.find((data) => data.copy === copy)?.selection })
+    const partOf = (copy: KeptCopy): MomentPart => {
+      const { place } = copy.item
+      const rules = this.#rulesOf(copy, request.excluded, hasReliableTimes(place), spareMemory)
+      const selection = trees.find((data) => data.copy === copy)?.selection
+      return { content: copy.content, place, rules: { ...rules, selection } }
     }
-    const early = writers.length > 0 ? copies.filter(({ item }) => hasReliableTimes(item.place)) : []
-    for (let pass = 1, duration = Infinity; pass <= passesMax && duration > shortPass; pass++) {
-      const start = performance.now()
-      for (const { content } of early) await content.precopy()
-      duration = performance.now() - start
-    }
-    // The earlier passes may have taken long, and a file that is created and deleted from now on may be missing.
-    if (writers.length > 0) for (const tree of trees) await tree.update('changes')
     let at = now()
-    let pause = 0
-    const work = async (signal?: AbortSignal): Promise<void> => {
-      at = now()
-      for (const { content } of copies) await content.finalPass(signal)
-      for (const tree of trees) tree.noteFreeze()
-    }
-    if (writers.length === 0 || copies.length === 0) await work()
-    else pause = await this.#freezer.whileFrozen({ containers: writers, limit }, work)
+    const passes = new MomentPasses({
+      parts: copies.map(partOf),
+      freezer: this.#freezer,
+      tracker,
+      writers,
+      limit,
+      // The earlier passes may have taken long, and a file that is created and deleted from now on may be missing.
+      beforeMoment: async () => {
+        for (const tree of trees) await tree.update('changes')
+      },
+      atMoment: async (copy) => {
+        at = now()
+        await copy()
+        for (const tree of trees) tree.noteFreeze()
+      },
+    })
+    const pause = await passes.run()
     for (const tree of trees) await tree.update('additions')
     for (const { content } of copies) await content.complete()
     return { at, pause }

@@ -4,6 +4,7 @@
  */
 import fs from 'node:fs'
 import { posix } from 'node:path'
+import { promisify } from 'node:util'
 import { parentOf, toBuffer, toBytes } from 'rollcall-core/files/byte-paths'
 import type { Channel } from 'rollcall-core/protocol/channel'
 import { flushFileSystem, flushFiles, removePaths } from '../system/programs.ts'
@@ -45,7 +46,7 @@ export class CopyWriter {
   readonly #metadata = new Map<string, Metadata>()
   readonly #holes: [path: string, position: number, length: number][] = []
   readonly #changedDirectories = new Set<string>()
-  #file: { path: string; descriptor: number; size: number } | undefined
+  #file: { path: string; descriptor: number; size: number; unflushedBytes: number } | undefined
 
   constructor(target: ChangeTarget) {
     this.#target = target
@@ -72,6 +73,16 @@ export class CopyWriter {
     else if (change[0] === 'put') await this.#put(change[1], checkedMetadata(change[2]), change[3])
     else if (change[0] === 'link') this.#link(this.#placeOf(change[2]), change[1])
     else throw new ChangesDoNotFit(`the change ${JSON.stringify(change[0] satisfies never)} is unknown`)
+  }
+
+  /** Flushes the open file, if at least these bytes were written to that file since its last flush. @returns the flushed bytes */
+  async flushFile(bytesMin: number): Promise<number> {
+    const file = this.#file
+    if (file === undefined || file.unflushedBytes < bytesMin) return 0
+    const bytes = file.unflushedBytes
+    file.unflushedBytes = 0
+    await promisify(fs.fdatasync)(file.descriptor)
+    return bytes
   }
 
   closeFile(): void {
@@ -152,7 +163,7 @@ export class CopyWriter {
     const place = this.#placeWithType(path, metadata)
     this.#metadata.set(path, metadata)
     if (!isFile(metadata)) return
-    this.#file = { path, descriptor: fs.openSync(place, O_WRONLY | O_NOFOLLOW), size: metadata.size }
+    this.#file = { path, descriptor: fs.openSync(place, O_WRONLY | O_NOFOLLOW), size: metadata.size, unflushedBytes: 0 }
     fs.ftruncateSync(this.#file.descriptor, metadata.size)
   }
 
@@ -175,6 +186,7 @@ export class CopyWriter {
       else this.#holes.push([file.path, position, length])
       return
     }
+    file.unflushedBytes += length
     let at = position
     for await (const chunk of input.bytes(length))
       for (const start = at; at < start + chunk.length;)

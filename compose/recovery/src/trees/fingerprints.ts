@@ -18,18 +18,30 @@ export class Fingerprints {
   }
 
   has(value: bigint): boolean {
+    const position = this.#positionOf(value)
+    return position < this.#count && this.#values[position] === value
+  }
+
+  /** @param end is not included */
+  between(first: bigint, end: bigint): bigint[] {
+    const found: bigint[] = []
+    for (let at = this.#positionOf(first); at < this.#count && (this.#values[at] as bigint) < end; at++)
+      found.push(this.#values[at] as bigint)
+    return found
+  }
+
+  /** Of the first value that is not lower. */
+  #positionOf(value: bigint): number {
     if (!this.#isSorted) this.#values.subarray(0, this.#count).sort()
     this.#isSorted = true
     let low = 0
     let high = this.#count
     while (low < high) {
       const middle = (low + high) >>> 1
-      const found = this.#values[middle] as bigint
-      if (found === value) return true
-      if (found < value) low = middle + 1
+      if ((this.#values[middle] as bigint) < value) low = middle + 1
       else high = middle
     }
-    return false
+    return low
   }
 }
 
