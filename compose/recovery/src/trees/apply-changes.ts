@@ -188,9 +188,11 @@ export class CopyWriter {
     }
     file.unflushedBytes += length
     let at = position
-    for await (const chunk of input.bytes(length))
+    for await (const chunk of input.bytes(length)) {
+      if (isTurnOver()) await nextTurn()
       for (const start = at; at < start + chunk.length;)
         at += fs.writeSync(file.descriptor, chunk, at - start, start + chunk.length - at, at)
+    }
   }
 
   #placeWithType(path: string, metadata: Metadata): Buffer {
