@@ -136,6 +136,41 @@ describe('a handover', function () {
     assert.equal(bench.stored, 'later later')
   })
 
+  describe('with files that only tracking vouches for', () => {
+    const comparisonSteps = 5
+    /** For each round of the handover: whether it compares, and whether the services run. */
+    let rounds: string[]
+    let progress: string[]
+    beforeEach(async () => {
+      await bench.protect()
+      rounds = []
+      progress = []
+      const { process, worker } = bench.processes.get('host1')!
+      const sendRound = worker.sendRound.bind(worker)
+      worker.sendRound = async (request) => {
+        if (request.mayCheck) return sendRound(request)
+        const services = bench.runningOn('host1').includes('db') ? 'running' : 'stopped'
+        rounds.push(`${request.comparesAll ? 'comparing' : 'plain'} ${services}`)
+        progress.push(process.failovers.handoverProgress(unit))
+        return { ...(await sendRound(request)), isComparing: rounds.length < comparisonSteps }
+      }
+    })
+
+    it('compares them while the services run, and says so', async () => {
+      await handOver()
+      assert.deepEqual(rounds.slice(0, comparisonSteps), Array(comparisonSteps).fill('comparing running'))
+      assert.equal(rounds.at(-1), 'plain stopped')
+      assertMentions(progress[1]!, 'comparing', 'host2', 'services run')
+      assert.equal(bench.stored, 'later later')
+    })
+
+    it('compares nothing beforehand at a shutdown', async () => {
+      await bench.during(bench.processes.get('host1')!.process.failovers.handOver())
+      assert.deepEqual([...new Set(rounds)], ['plain running', 'plain stopped'])
+      assert.equal((await ownership()).owner, 'host2')
+    })
+  })
+
   describe('during the long first round of a restarted owner', () => {
     let round: PromiseWithResolvers<void>
     beforeEach(async () => {
