@@ -46,6 +46,36 @@ describe('the mirror of a unit', function () {
     assert.ok((await ownership()).takeovers[0]!.loss < 26_000)
   })
 
+  describe('after tracking has left out rounds', () => {
+    beforeEach(async () => {
+      await bench.protect()
+      const { worker } = bench.processes.get('host1')!
+      const sendRound = worker.sendRound.bind(worker)
+      worker.sendRound = async (request) => ({ ...(await sendRound(request)), method: { kind: 'tracking' } })
+      worker.mayHaveChanges = () => false
+      await bench.untilRound()
+      await bench.pass(8)
+    })
+
+    it('reports the loss from the last time at which nothing had changed', async () => {
+      const { at } = bench.momentOn('host2')!
+      const cutAt = bench.time
+      await loseOwner()
+      const { backupAt, loss, powerCutLoss = Infinity } = (await ownership()).takeovers[0]!
+      assert.ok(backupAt >= at + 6000 && backupAt <= cutAt, `${backupAt - at} ms after the round`)
+      assert.ok(powerCutLoss >= cutAt - backupAt && powerCutLoss <= 3000, `${powerCutLoss} ms`)
+      assert.ok(loss >= 15_000 && loss <= 17_000, `${loss} ms`)
+    })
+
+    it('reports no lesser loss if the recovery process of the owner had stopped', async () => {
+      await bench.during(bench.processes.get('host1')!.process.failovers.prepareStop())
+      bench.cutPower('host1')
+      await bench.pass(280)
+      await bench.untilRoles('host2 host1 unarmed')
+      assert.equal((await ownership()).takeovers[0]!.powerCutLoss, undefined)
+    })
+  })
+
   it('changes nothing in the key while its rounds are steady', async () => {
     await bench.protect()
     await bench.pass(12)

@@ -138,6 +138,8 @@ export interface Takeover {
   backupAt: Millis
   /** How long the former owner may have written after that time. */
   loss: Millis
+  /** The lesser loss if the former owner has stopped with its heartbeats, and was not only cut off. Undefined if that is not known. */
+  powerCutLoss?: Millis | undefined
   /** How long the new owner took to restore the data and to start the containers. Undefined if the time was not recorded. */
   startDuration?: Millis | undefined
   /** Only the former owner sets this field. It removes the field when the user has deleted the old data. */
@@ -189,6 +191,7 @@ const takeoverTypes = {
   index: 'number',
   backupAt: 'number',
   loss: 'number',
+  powerCutLoss: 'number',
   startDuration: 'number',
 }
 
@@ -225,7 +228,7 @@ const isBacklog = ({ bytes, duration = 0 }: Partial<MirrorBacklog>): boolean =>
   hasFields({ bytes, duration }, { bytes: 'number', duration: 'number' })
 
 const isTakeover = ({ lostWrites, ...rest }: Partial<Takeover>): boolean =>
-  hasFields({ startDuration: 0, ...rest }, takeoverTypes) &&
+  hasFields({ powerCutLoss: 0, startDuration: 0, ...rest }, takeoverTypes) &&
   (lostWrites === undefined || hasFields({ ...lostWrites }, { text: 'string', since: 'number' }))
 
 const isMethod = ({ kind, reason }: Record<string, unknown>): boolean =>
@@ -284,18 +287,29 @@ export interface MirrorLoss {
   cutOff: Millis
 }
 
-/** Such as `3 seconds of writes (18 seconds if the host is only cut off)`, or in a table `3 seconds (18 if cut off)`. */
-export function mirrorLossText({ powerCut, cutOff }: MirrorLoss, place: 'sentence' | 'table'): string {
-  const lesser = lossDurationText(powerCut)
+/** The greater loss in parentheses, or '' if both figures read the same. */
+function cutOffNote({ powerCut, cutOff }: MirrorLoss, condition: string): string {
   const greater = lossDurationText(cutOff)
-  if (place === 'sentence')
-    return `${lesser} of writes${lesser === greater ? '' : ` (${greater} if the host is only cut off)`}`
-  return lesser === greater ? lesser : `${lesser} (${greater.replace(' seconds', '')} if cut off)`
+  return greater === lossDurationText(powerCut) ? '' : ` (${greater} ${condition})`
+}
+
+/** Such as `3 seconds of writes (18 seconds if the host is only cut off)`, or in a table `3 seconds (18 if cut off)`. */
+export function mirrorLossText(loss: MirrorLoss, place: 'sentence' | 'table'): string {
+  const lesser = lossDurationText(loss.powerCut)
+  return place === 'sentence'
+    ? `${lesser} of writes${cutOffNote(loss, 'if the host is only cut off')}`
+    : lesser + cutOffNote(loss, 'if cut off').replace(' seconds', '')
 }
 
 /** A sentence without a full stop. */
-export function lossText({ backupAt, loss, lostWrites }: Pick<Takeover, 'backupAt' | 'loss' | 'lostWrites'>): string {
+export function lossText({
+  backupAt,
+  loss,
+  powerCutLoss = loss,
+  lostWrites,
+}: Pick<Takeover, 'backupAt' | 'loss' | 'powerCutLoss' | 'lostWrites'>): string {
   if (backupAt === 0) return 'The service has no data'
   if (lostWrites) return 'Some writes were lost'
-  return loss === 0 ? 'No data was lost' : `The writes of up to ${lossDurationText(loss)} were lost`
+  if (loss === 0) return 'No data was lost'
+  return `The writes of up to ${lossDurationText(powerCutLoss)} were lost${cutOffNote({ powerCut: powerCutLoss, cutOff: loss }, 'if the host was only cut off')}`
 }

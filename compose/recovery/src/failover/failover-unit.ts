@@ -118,7 +118,10 @@ export class FailoverUnit {
     }
     const { sender, heartbeat } = message
     const reply = machine.answer(heartbeat, clock(), this.#facts())
-    if (reply.isPromise) delete file.state.writesEnd
+    if (reply.isPromise) {
+      delete file.state.writesEnd
+      this.#takeover.noteHeartbeat(heartbeat, message.unchanged)
+    }
     this.#standby.noteCheckRequest(reply.isPromise ? message.check : undefined)
     this.#noteRole()
     const response = signed(plan.secret, {
@@ -224,7 +227,8 @@ export class FailoverUnit {
     const heartbeat = now - this.#heartbeatAt >= interval && machine.heartbeat(now, this.#facts())
     if (!peer || !heartbeat) return
     this.#heartbeatAt = now
-    const message = { sender: this.#sender, host: this.#context.host, heartbeat, check }
+    const unchanged = this.owner.rounds?.unchanged
+    const message = { sender: this.#sender, host: this.#context.host, heartbeat, check, unchanged }
     services.link.send(peer.address, signed(plan.secret, message))
   }
 

@@ -2,6 +2,7 @@
 import { createHmac, timingSafeEqual } from 'node:crypto'
 import { createSocket } from 'node:dgram'
 import type { Heartbeat, Reply } from 'rollcall-core/model/failover/ownership-machine'
+import type { UnchangedData } from '../mirror/standby-data.ts'
 
 const heartbeatPort = 8001
 
@@ -36,7 +37,7 @@ export interface CheckResult {
 
 /** `sender` tells the processes of one host apart, so that no process takes a reply to its predecessor's clock for its own. */
 type Message = { sender: string; host: string } & (
-  | { heartbeat: Heartbeat; check?: CheckRequest | undefined }
+  | { heartbeat: Heartbeat; check?: CheckRequest | undefined; unchanged?: UnchangedData | undefined }
   | { reply: Reply; epoch: number; state: PeerState }
 )
 

@@ -7,8 +7,9 @@
 import type { Millis } from 'registry/model'
 import { lossText, type Ownership, oldestAllowedData, takeoversMax } from 'registry/ownership'
 import { unitNameOf } from 'rollcall-core/model/failover/failover-plan'
-import { timing } from 'rollcall-core/model/failover/ownership-machine'
+import { type Heartbeat, timing } from 'rollcall-core/model/failover/ownership-machine'
 import type { UnitState } from '../host/failover-files.ts'
+import type { UnchangedData } from '../mirror/standby-data.ts'
 import type { FailoverContext } from './failover-context.ts'
 import type { FailoverParts, UnitServices } from './failover-parts.ts'
 
@@ -19,17 +20,33 @@ type TakeoverParts = Pick<FailoverParts, 'plan' | 'key' | 'file' | 'containers' 
 /** A unit waits at most this long for the units that it depends on, in addition to their own waiting time. */
 const dependencyTimeout: Millis = 120_000
 
+/** The owner sends a heartbeat at the first tick after the heartbeat is due. */
+const heartbeatGapMax: Millis = timing.heartbeat * 1.25
+
+/** What the standby has last heard from the owner. Only the report of a takeover uses this, and no decision. */
+interface LastHeartbeat extends Pick<Heartbeat, 'epoch' | 'isStopping'> {
+  /** By the wall clock. */
+  at: Millis
+  unchanged: UnchangedData | undefined
+}
+
 export class Takeover {
   readonly #context: FailoverContext
   readonly #parts: TakeoverParts
   readonly #state: UnitState
   /** When this process has made its first attempt in the epoch. */
   #firstAttempt = { epoch: 0, at: 0 }
+  #lastHeartbeat: LastHeartbeat | undefined
 
   constructor(context: FailoverContext, parts: TakeoverParts) {
     this.#context = context
     this.#parts = parts
     this.#state = parts.file.state
+  }
+
+  /** Call for each heartbeat that this host answers with a promise. */
+  noteHeartbeat({ epoch, isStopping }: Heartbeat, unchanged: UnchangedData | undefined): void {
+    this.#lastHeartbeat = { epoch, isStopping, at: this.#context.now(), unchanged }
   }
 
   /** Repeat the call until all containers have started. @param ownership names this host as the starting owner */
@@ -55,7 +72,8 @@ export class Takeover {
     const { backupAt, writesEnd = now() } = this.#state
     const loss = backupAt === 0 || current.isLossless ? 0 : Math.max(1, Math.round(writesEnd - backupAt))
     const startDuration = Math.round(clock() - this.#firstAttempt.at)
-    const takeover = { from: current.standby, to: host, at: now(), index, backupAt, loss, startDuration }
+    const powerCutLoss = this.#powerCutLoss(epoch, loss)
+    const takeover = { from: current.standby, to: host, at: now(), index, backupAt, loss, powerCutLoss, startDuration }
     const ownership = {
       ...current,
       isStarting: false,
@@ -74,6 +92,14 @@ export class Takeover {
     const { plan, containers, services } = this.#parts
     await services.callWorker('retire', plan.project, this.#state.containerIds)
     containers.replace([])
+  }
+
+  /** Undefined unless the figure is lower than `loss`. The services run on while their recovery process is stopped. */
+  #powerCutLoss(epoch: number, loss: Millis): Millis | undefined {
+    const last = this.#lastHeartbeat
+    if (last?.epoch !== epoch - 1 || last.isStopping) return undefined
+    const lesser = Math.round(last.at + heartbeatGapMax - this.#state.backupAt)
+    return lesser > 0 && lesser < loss ? lesser : undefined
   }
 
   async #begin({ epoch, isReturn, stopped = [] }: Ownership): Promise<void> {
@@ -111,7 +137,12 @@ export class Takeover {
     const { epoch, isLossless, lastRound, outdatedCounter = -1 } = ownership
     if (data && this.#state.restoredIn !== epoch) {
       const lastCopy = isLossless ? (lastRound ? { round: lastRound } : { outdatedCounter }) : undefined
-      const request = { epoch, lastCopy, notBefore: oldestAllowedData(ownership) }
+      const request = {
+        epoch,
+        lastCopy,
+        notBefore: oldestAllowedData(ownership),
+        unchanged: this.#lastHeartbeat?.unchanged,
+      }
       const backupAt = await services.callWorker('takeData', { ...plan, data }, request)
       const emptyDirectories = await services.callWorker('emptyDirectories', { ...plan, data })
       Object.assign(this.#state, { backupAt, restoredIn: epoch, emptyDirectories })

@@ -3,6 +3,7 @@ import type { Millis } from 'registry/model'
 import type { MirrorMethod, MirrorProblem, MirrorState } from 'registry/ownership'
 import { unitNameOf } from 'rollcall-core/model/failover/failover-plan'
 import type { RoundOutcome, RoundRequest } from '../mirror/mirror-sender.ts'
+import type { UnchangedData } from '../mirror/standby-data.ts'
 import type { PlanWithData } from '../mirror/unit-parts.ts'
 import {
   BacklogMeter,
@@ -86,6 +87,12 @@ export class UnitRounds {
     // The agents add the time since the first failure.
     const loss = this.#meter.loss(this.#failures > 0 ? this.#failedAt : this.#context.clock())
     return { ...this.#pairing, loss, problem: this.#problem, backlog: this.#backlogMeter.backlog, method: this.#method }
+  }
+
+  /** Undefined unless the data has stayed the same after the last round. */
+  get unchanged(): UnchangedData | undefined {
+    const { id = '', moment = 0, unchangedAt = 0 } = this.#tracked ?? {}
+    return unchangedAt > moment ? { round: id, duration: Math.floor(unchangedAt - moment) } : undefined
   }
 
   /** Why the standby must not be armed; '' if the rounds have not stopped. */

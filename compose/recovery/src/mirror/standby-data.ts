@@ -44,6 +44,14 @@ export interface TakeoverRequest {
   lastCopy?: { round: string } | { outdatedCounter: number } | undefined
   /** Older data would lose too much. 0 for a takeover that a user has commanded. */
   notBefore: Millis
+  unchanged?: UnchangedData | undefined
+}
+
+/** An owner with tracking leaves out rounds while nothing changes, so a round can be more current than its time. */
+export interface UnchangedData {
+  round: string
+  /** How long after the round's moment the owner's data was still the same. */
+  duration: Millis
 }
 
 interface Gate extends ExpectedRounds {
@@ -130,10 +138,10 @@ export class StandbyData {
 
   /**
    * Puts the mirror or the newest backup into the containers' mounts. Never deletes a complete mirror. Can be repeated after an interruption.
-   * @returns the time of that data
+   * @returns the last time at which the owner is known to have had that data
    */
   async take(plan: PlanWithData, request: TakeoverRequest): Promise<Millis> {
-    const { epoch, lastCopy, notBefore } = request
+    const { epoch, lastCopy, notBefore, unchanged } = request
     const outdatedCounter = lastCopy && 'outdatedCounter' in lastCopy ? lastCopy.outdatedCounter : -1
     const restore = (): Promise<Millis> => this.#backups.restore(plan, outdatedCounter, notBefore)
     if (!plan.hasMirror) return restore()
@@ -142,8 +150,10 @@ export class StandbyData {
     this.proofOf(plan.project).pause()
     return mirror.inTurn(async () => {
       mirror.stopReading()
-      const takeMoment = ({ at }: MirrorMoment): Promise<Millis> =>
-        takeMirror(this.#context, mirror, plan, epoch).then(() => at)
+      const takeMoment = async ({ id, at }: MirrorMoment): Promise<Millis> => {
+        await takeMirror(this.#context, mirror, plan, epoch)
+        return unchanged?.round === id ? at + unchanged.duration : at
+      }
       const choice = await this.#chooseMirror(mirror, plan, request)
       if (choice && !choice.isFallback) return takeMoment(choice.moment)
       if (lastCopy && 'round' in lastCopy) throw new Error('the mirror lacks the last round')

@@ -144,6 +144,11 @@ describe('the alert after a takeover from a mirror', () => {
     assert.doesNotMatch(alert!.title + alert!.detail, /backup/)
   })
 
+  it('gives the loss of a power cut first', async () => {
+    const [alert] = alerts(await blog({}, { takeovers: [{ ...takeover, loss: 16_300, powerCutLoss: 2550 }] }))
+    assertMentions(alert!.detail, /3 seconds .*17 seconds if the host was only cut off/)
+  })
+
   it('mentions no kept data if the former host has been replaced under its name', async () => {
     const [alert] = alerts(await blog({}, { takeovers: [{ ...takeover, index: 1, loss: 27_300 }] }))
     matchSnapshot(alert!.detail)

@@ -1,6 +1,6 @@
 /** What has become of each project of a host that is lost, or whose services have failed over. */
 import type { TakeoverShape } from '../../api/overview.ts'
-import { lossDurationText, type Takeover } from '../../api/ownership.ts'
+import { mirrorLossText, type Takeover } from '../../api/ownership.ts'
 import type { ProjectOutcomeShape } from '../../api/shapes.ts'
 import { shortened } from '../../lib/counts.ts'
 import type { Millis, NodeName } from '../../model.ts'
@@ -58,6 +58,7 @@ function replicaText(services: readonly ProjectService[]): string {
 }
 
 function lostWrites(takeovers: readonly Takeover[]): string {
-  const loss = Math.max(...takeovers.map((each) => each.loss))
-  return loss === 0 ? 'none' : `up to ${lossDurationText(loss)}`
+  const cutOff = Math.max(...takeovers.map(({ loss }) => loss))
+  const powerCut = Math.max(...takeovers.map(({ loss, powerCutLoss = loss }) => powerCutLoss))
+  return cutOff === 0 ? 'none' : `up to ${mirrorLossText({ powerCut, cutOff }, 'table')}`
 }
