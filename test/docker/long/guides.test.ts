@@ -5,6 +5,7 @@
 import assert from 'node:assert/strict'
 import { cpSync, rmSync } from 'node:fs'
 import { hostname, userInfo } from 'node:os'
+import { mirrorPort } from '../../../compose/recovery/src/mirror/round-protocol.ts'
 import { assertMentions } from '../../mentions.ts'
 import { S3Server } from '../backups/s3-server.ts'
 import { installCliPlugins } from '../cli-plugins.ts'
@@ -184,7 +185,9 @@ function powerCutTests(): void {
     await reader.run("curl -sS 'https://blog.example.com/?[1-300]'")
     const mirrored = countOf((await reader.runUntil(visit, served)).output)
     await untilMirrored(counter, 'host2')
-    // The next round is seconds away.
+    // No round may carry the next write. The heartbeats use UDP.
+    const inRecovery = `nsenter -n -t $(docker inspect -f '{{.State.Pid}}' rollcall-recovery)`
+    hosts.type('host1', `${inRecovery} iptables -w -I OUTPUT -p tcp --dport ${mirrorPort} -j DROP`)
     hosts.type('host1', "docker exec counter-redis-1 redis-cli set order:1042 'two books'")
     hosts.hosts('kill', 'host1')
     await reader.type(status, [failover], { awaits: /failing over to host2/ })
