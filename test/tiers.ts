@@ -68,7 +68,7 @@ export const testRows: readonly TestRow[] = [
   ['compose/test/{backup-ls,keep-backups,lowered-protection,lying-dates}', 'ci', 'deploy', 5],
   ['compose/test/{backup-remove,receiver-room}', 'ci', 'deploy', 4],
   ['compose/test/{mirror-commands,mirror-libraries,mirror-settings,mirrors}', 'ci', 'deploy', 20],
-  ['compose/test/{takeover-copies,handovers}', 'ci', 'deploy', 20],
+  ['compose/test/{takeover-copies,handovers,tracked-rounds}', 'ci', 'deploy', 20],
   [
     'compose/test/{backups,cleanup,deployed-jobs,failover,jobs,project-restores,pruned-backups,redundant-copies,restored-jobs}',
     'ci',
