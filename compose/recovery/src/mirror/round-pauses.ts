@@ -1,8 +1,9 @@
 /** Pauses the containers that can write to a unit's data, and tells whether the pause has included all of them. */
+import { setTimeout as delay } from 'node:timers/promises'
 import type { Millis } from 'registry/model'
 import type { ContainerDetails } from 'rollcall-core/model/docker-shapes'
 import type { DataItem } from '../data/data-items.ts'
-import { type Freezer, PauseTooLong } from '../data/freezer.ts'
+import { FreezeInterrupted, type Freezer, PauseTooLong } from '../data/freezer.ts'
 import { writersOf } from '../data/writers.ts'
 import type { RecoveryContext } from '../host/context.ts'
 
@@ -17,6 +18,8 @@ interface PauseRequest {
 
 /** Until a pause has been measured. */
 const usualPause: Millis = 2000
+/** Docker learns a little later that a container has exited. */
+const exitDelay: Millis = 500
 
 export class RoundPauses {
   readonly #context: RecoveryContext
@@ -48,6 +51,7 @@ export class RoundPauses {
     total.pause += pause
     if (pause > 0 && !isBrief) this.#lastPause = pause
     if (result.status === 'rejected' && !isBrief) throw result.reason
+    if (result.status === 'rejected' && result.reason instanceof FreezeInterrupted) return delay(exitDelay, false)
     this.#writers = await findWriters()
     if (signatureOf(this.#writers) !== signatureOf(writers)) return false
     if (result.status === 'fulfilled') return true
