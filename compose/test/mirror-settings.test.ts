@@ -88,9 +88,40 @@ describe('the settings of a project with a mirror', function () {
       assert.doesNotMatch(await bench.apply(site({ web: { image: 'app:2' } })), notice)
     })
 
+    it('stretches after a slow backup, and the backup of the standby may stretch too', async () => {
+      const report = async () =>
+        (await bench.reports()).find(({ kind, service }) => kind === 'upload' && service === 'db')!
+      await bench.apply(site())
+      await bench.expect('backup now shop')
+      bench.restic.intercept = (call) => {
+        if (!call.startsWith('upload')) return
+        bench.time += 3.5 * minute
+        bench.restic.intercept = () => {}
+      }
+      await bench.expect('backup now shop')
+      await bench.pass(15)
+      await bench.advance(0)
+      const { at, interval, notices = [] } = await report()
+      assert.equal(interval, 20 * minute)
+      assert.deepEqual(
+        notices.map(({ kind }) => kind),
+        ['stretched'],
+      )
+      bench.time = at + 16 * minute
+      await bench.pass(15)
+      await bench.advance(0)
+      assert.equal((await report()).at, at)
+      bench.time = at + 20 * minute
+      await bench.pass(15)
+      await bench.advance(0)
+      assert.ok((await report()).at > at)
+      assert.ok((await planOn('host2')).data?.jobs.every(({ mayStretch }) => mayStretch))
+    })
+
     it('yields to the key', async () => {
       bench.settings = { failover: true, backup: '15m' }
       assert.doesNotMatch(await bench.apply(site()), notice)
+      assert.ok((await planOn('host2')).data?.jobs.every(({ mayStretch }) => mayStretch === undefined))
       bench.settings = { failover: true, backup: '2m' }
       await bench.apply(site())
       assert.equal(minutesOf('db'), 2)

@@ -46,8 +46,9 @@ export interface BackupNotice {
    * - `full`: the receiver refuses the uploads, because it lacks room.
    * - `thinned`: the receiver has deleted recent backups early, to make room.
    * - `stranded`: the host cannot pass a history on to the receiver.
+   * - `stretched`: the interval is longer than the default. This notice is no warning.
    */
-  kind: 'omitted' | 'slow' | 'vanished' | 'clock' | 'full' | 'thinned' | 'stranded'
+  kind: 'omitted' | 'slow' | 'vanished' | 'clock' | 'full' | 'thinned' | 'stranded' | 'stretched'
   /** A clause in lower case, which sentences with the remedy may follow. It has no final period. */
   text: string
 }
@@ -80,6 +81,7 @@ const noticeKinds: readonly unknown[] = [
   'thinned',
   'slow',
   'omitted',
+  'stretched',
 ] satisfies BackupNotice['kind'][]
 const ranks: Record<BackupReport['kind'], number> = { upload: 1, history: 2, verification: 3 }
 const prefix = 'backups'

@@ -13,14 +13,14 @@ const nearLimit = 0.7
 
 /** @param duration 0 for a first backup, which uploads all data @param separation why the service was frozen apart from the others */
 export function uploadNotices(
-  { job, target, interval }: UploadTask,
+  { job, target, interval, isFurtherTarget }: UploadTask,
   { skipped, pause, advice }: ServiceCopy,
   duration: Millis,
   separation: string,
 ): BackupNotice[] {
   const { pauseMax } = job
   const setting =
-    interval > job.interval
+    isFurtherTarget && interval > job.interval
       ? '"docker rollcall backup target --interval"'
       : 'the label rollcall.backup, or "backup" in x-rollcall'
   const slow = [

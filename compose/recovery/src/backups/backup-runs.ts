@@ -15,6 +15,7 @@ import type { TaskHistory } from '../tasks/task-history.ts'
 import { uploadNotices } from './backup-notices.ts'
 import type { BackupRanking } from './backup-ranking.ts'
 import { copyMoment, type MomentCopy, type ServiceCopy } from './moment-copy.ts'
+import type { StretchedIntervals } from './stretched-intervals.ts'
 import { uploadView } from './view-upload.ts'
 
 /** Neither promise is ever rejected. */
@@ -40,6 +41,7 @@ export class BackupRuns {
   readonly #history: TaskHistory
   readonly #ranking: BackupRanking
   readonly #stagings: Stagings
+  readonly #intervals: StretchedIntervals
   readonly #directReadings: DirectReadings
   readonly #queues = new SerialQueues()
   readonly #pending = new Set<PendingUpload>()
@@ -48,11 +50,18 @@ export class BackupRuns {
   /** The target of each running restic. */
   readonly #transfers = new Map<Promise<unknown>, string>()
 
-  constructor(context: RecoveryContext, history: TaskHistory, ranking: BackupRanking, stagings: Stagings) {
+  constructor(
+    context: RecoveryContext,
+    history: TaskHistory,
+    ranking: BackupRanking,
+    stagings: Stagings,
+    intervals: StretchedIntervals,
+  ) {
     this.#context = context
     this.#history = history
     this.#ranking = ranking
     this.#stagings = stagings
+    this.#intervals = intervals
     this.#directReadings = new DirectReadings(context, history)
   }
 
@@ -95,7 +104,7 @@ export class BackupRuns {
         outcome.counter = copy.counter
         Object.assign(outcome, { at: copy.upload.at, bytes: copy.bytes, pause: copy.pause, skipped: copy.skipped })
         await this.#queues.run(task.repositoryKey, () =>
-          this.#directReadings.around(task, copy.upload.direct, (options) =>
+          this.#directReadings.around(this.#intervals.stretched(task), copy.upload.direct, (options) =>
             this.#transfer(task, { ...copy, upload: { ...copy.upload, ...options } }, cancellation.signal),
           ),
         )
@@ -253,7 +262,9 @@ export class BackupRuns {
     const { key, repositoryKey, target } = task
     const { at } = copy.upload
     const { latestAt } = this.#history.stateOf(repositoryKey)
-    const notices = uploadNotices(task, copy, latestAt === undefined ? 0 : now() - startedAt, separation)
+    const duration = latestAt === undefined ? 0 : now() - startedAt
+    this.#history.note(key, { duration, extension: undefined })
+    const notices = uploadNotices(this.#intervals.stretched(task), copy, duration, separation)
     this.#history.note(repositoryKey, { latestAt: Math.max(latestAt ?? 0, at), notices, dataModes: task.job.dataModes })
     const previous = this.#history.stateOf(key)
     // A gap after a failure says nothing about the next gap, and neither does a backup that was made early.

@@ -10,7 +10,7 @@ import { union } from 'rollcall-core/model/lists'
 import type { RecoveryContext } from '../host/context.ts'
 import type { BackupOutcome } from '../host/control.ts'
 import type { Stagings } from '../staging/staging.ts'
-import { type UploadTask, uploadsOf } from '../tasks/backup-tasks.ts'
+import { isMainUpload, type UploadTask, uploadsOf } from '../tasks/backup-tasks.ts'
 import { TaskHistory } from '../tasks/task-history.ts'
 import { reportOf } from '../tasks/task-reports.ts'
 import { Upkeep } from '../upkeep/upkeep.ts'
@@ -18,12 +18,14 @@ import { repositoryNotices } from './backup-notices.ts'
 import { BackupRanking } from './backup-ranking.ts'
 import { BackupRuns } from './backup-runs.ts'
 import { dueRunsOf } from './due-runs.ts'
+import { StretchedIntervals } from './stretched-intervals.ts'
 
 const probeInterval: Millis = 30_000
 const recentUpload: Millis = 120_000
 
 export class Scheduler {
   readonly upkeep: Upkeep
+  readonly intervals: StretchedIntervals
   readonly #context: RecoveryContext
   readonly #history: TaskHistory
   readonly #ranking: BackupRanking
@@ -37,7 +39,8 @@ export class Scheduler {
     this.#history = new TaskHistory(context)
     this.upkeep = new Upkeep(context, this.#history)
     this.#ranking = new BackupRanking(context, this.#history)
-    this.#runs = new BackupRuns(context, this.#history, this.#ranking, stagings)
+    this.intervals = new StretchedIntervals(context, this.#history)
+    this.#runs = new BackupRuns(context, this.#history, this.#ranking, stagings, this.intervals)
   }
 
   /** The projects whose data this host backs up. */
@@ -71,6 +74,7 @@ export class Scheduler {
       }
     })
     this.#uploads = plans.flatMap(({ jobs }) => jobs.flatMap((job) => uploadsOf(context, job)))
+    this.intervals.uploads = this.#uploads
     this.upkeep.reload({
       received: plans.flatMap(({ received }) => received),
       held: [...plans.flatMap(({ jobs }) => jobs), ...plans.flatMap(({ held = [] }) => held)],
@@ -92,7 +96,8 @@ export class Scheduler {
     const idle = this.#uploads.filter(({ project, target, job }) =>
       pending.every((each) => each.project !== project || each.target !== target || each.job.interval !== job.interval),
     )
-    const started: Promise<unknown>[] = dueRunsOf(idle, this.#history, this.#context.now()).map(
+    const released = idle.filter((task) => !this.intervals.holdsBack(task))
+    const started: Promise<unknown>[] = dueRunsOf(released, this.#history, this.#context.now()).map(
       ({ tasks, due }) => this.#runs.start(tasks, { due }).ended,
     )
     started.push(this.#listUnknownRepositories())
@@ -146,7 +151,10 @@ export class Scheduler {
 
   reports(): BackupReport[] {
     return [
-      ...this.#uploads.map((task) => reportOf(task, this.#history.stateOf(task.key), this.#noticesOf(task))),
+      ...this.#uploads.map((task) => {
+        const notices = [...this.#noticesOf(task), ...this.intervals.noticesOf(task)]
+        return reportOf(this.intervals.stretched(task), this.#history.stateOf(task.key), notices)
+      }),
       ...this.upkeep.reports(),
     ]
   }
@@ -195,5 +203,3 @@ export class Scheduler {
     this.#history.note(key, { at: 0, since: this.#context.now() - firstDelay })
   }
 }
-
-const isMainUpload = ({ isFurtherTarget, job }: UploadTask): boolean => !isFurtherTarget || job.receiver === undefined

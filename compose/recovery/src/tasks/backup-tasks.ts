@@ -66,6 +66,9 @@ export function uploadsOf(context: RecoveryContext, job: BackupJob): UploadTask[
   }
 }
 
+export const isMainUpload = ({ isFurtherTarget, job }: UploadTask): boolean =>
+  !isFurtherTarget || job.receiver === undefined
+
 /** The longer of the two intervals. A service without a receiver keeps its own interval at its most frequent target. */
 function intervalAt(title: string, job: BackupJob, targets: readonly FurtherTarget[]): Millis {
   const { interval = 0 } = targets.find(({ url }) => url === title) ?? {}

@@ -19,6 +19,10 @@ export interface TaskState {
   failureCount: number
   /** For an upload: see `BackupReport`. */
   lossWindow?: Millis
+  /** For an upload: how long the last successful backup took; 0 for the first backup of a repository. */
+  duration?: Millis
+  /** For an upload: the time by which the interval was stretched since the last success. */
+  extension?: Millis | undefined
   /** For a verification: whether restic's check has failed. */
   isDamaged?: boolean
   /** For a verification: the newest snapshot that has passed. */

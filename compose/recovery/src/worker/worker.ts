@@ -165,11 +165,16 @@ export class RecoveryWorker {
     return (outcomes[0]?.counter ?? 0) - 1
   }
 
-  sendRound(request: RoundRequest): Promise<RoundOutcome> {
-    const { project } = request.plan
+  async sendRound(request: RoundRequest): Promise<RoundOutcome> {
+    const { project, data, unit } = request.plan
+    const { intervals } = this.#scheduler
     const sender = this.#senders.get(project) ?? new MirrorSender(this.#context, this.#freezer, project, this.#memory)
     this.#senders.set(project, sender)
-    return sender.send(request)
+    const outcome = await sender.send(request)
+    const limits = { lossMax: data.lossMax, mirrorInterval: unit?.mirrorInterval }
+    if (outcome.problem) intervals.noteMirrorFailure(project)
+    else if (outcome.confirmed) intervals.noteConfirmedRound(project, outcome.confirmed.age, limits)
+    return outcome
   }
 
   /** False only if tracking shows that the mirror still has the present data. */
@@ -334,6 +339,7 @@ export class RecoveryWorker {
   #closeSender(project: string): void {
     this.#senders.get(project)?.close()
     this.#senders.delete(project)
+    this.#scheduler.intervals.noteMirrorFailure(project)
   }
 
   async #followHistories(): Promise<void> {

@@ -74,7 +74,8 @@ function healthOf(service: ProjectService, reports: readonly HostBackup[], state
   if (made.every((each) => now > overdueAt({ ...each, interval, since: 0 }))) return warning('waiting for a new backup')
   const away = made.filter(({ target }) => state.hosts.some(({ node, isSilent }) => isSilent && node.name === target))
   if (away.length > 0) return warning(`unreachable on ${targetsOf(away)}`)
-  return { Status: 'passing', Text: `stored on ${targetsOf(made)}${reachText(service, reports, now)}` }
+  const stored = `stored on ${targetsOf(made)}${reachText(service, reports, now)}`
+  return { Status: 'passing', Text: [stored, ...noticeTexts(uploads, 'stretched')].join('; ') }
 }
 
 /** After a move, a restore or a change of the receiver, the sender knows no backup yet. */

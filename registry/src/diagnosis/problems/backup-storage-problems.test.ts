@@ -51,6 +51,17 @@ function shop() {
   }
 }
 
+describe('a stretched interval of backups', () => {
+  it('is in the row of the service, and is neither a warning nor a problem', () => {
+    const { tell, row, problems } = shop()
+    const notices: BackupNotice[] = [{ kind: 'stretched', text: 'every 1h instead of 15m' }]
+    tell('host2', { ...upload, at: now - 50 * minute, notices })
+    assert.equal(row().Status, 'passing')
+    assertMentions(row().Text, 'every 1h instead of 15m')
+    assert.deepEqual(problems(), [])
+  })
+})
+
 describe('the reach of backups', () => {
   it('is in the row of the service and on the page of the project', async () => {
     const { reader, tell, row } = shop()

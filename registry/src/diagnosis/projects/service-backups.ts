@@ -75,11 +75,11 @@ export const writtenData = (containers: readonly ContainerState[]): HostMount[] 
 export const hasFutureDate = ({ at, since }: Pick<BackupReport, 'at' | 'since'>, now: Millis): boolean =>
   Math.max(at, since) > now + clockDifferenceMax
 
-/** Each notice once, in sentences without the last full stop. */
+/** Each notice once, in sentences without the last full stop. @param wanted default: all warnings */
 export function noticeTexts(reports: readonly BackupReport[], wanted?: BackupNotice['kind']): string[] {
   const texts = reports
     .flatMap(({ notices = [] }) => notices)
-    .filter(({ kind }) => kind === (wanted ?? kind))
+    .filter(({ kind }) => (wanted ? kind === wanted : kind !== 'stretched'))
     .map(({ kind, text }) => (kind === 'omitted' ? `Not backed up: ${text}` : text.replace(/^(the|an?) /, capitalized)))
   return [...new Set(texts)].map((text) => plainText(shownText(text)))
 }

@@ -107,6 +107,8 @@ export interface BackupJob extends DataSet {
   /** Whether the epoch began with a deployment, and so perhaps with empty data. */
   isNew: boolean
   interval: Millis
+  /** Set if the interval is the default with a mirror, which the host may lengthen while the mirror works. */
+  mayStretch?: true | undefined
   /** 0 uploads the files while the service changes them. */
   pauseMax: Millis
   /** The number of the project's revision; 0 if unknown. */

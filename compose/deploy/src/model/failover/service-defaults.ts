@@ -1,5 +1,5 @@
 /** The settings that a service takes from its project, and that the record keeps for the commands without a Compose file. Pure. */
-import { backupPolicyOf } from 'rollcall-core/model/backups/backup-policy'
+import { backupLabel, backupPolicyOf } from 'rollcall-core/model/backups/backup-policy'
 import type { Labels } from 'rollcall-core/model/docker-shapes'
 import { failoverLabel } from 'rollcall-core/model/failover/failover-policy'
 import { failoverBackups, settingsOf } from 'rollcall-core/model/failover/project-settings'
@@ -30,6 +30,10 @@ export function serviceDefaultsOf(model: Model, service: string): ServiceDefault
 /** The interval that applies without the label `rollcall.backup`. @param labels a rollback can bring back a failover label */
 export const defaultBackupOf = (defaults: ServiceDefaults | undefined, labels: Labels = {}): string | undefined =>
   (failoverLabel in labels ? undefined : defaults?.failoverSettings?.defaultBackup) ?? defaults?.defaultBackup
+
+/** Whether the service has failover, and an interval that neither its labels nor its project have set. */
+export const hasMirrorDefault = (defaults: ServiceDefaults | undefined, labels: Labels): boolean =>
+  !(failoverLabel in labels || backupLabel in labels) && defaults?.failoverSettings?.defaultBackup !== undefined
 
 /** Whether the project has failover, and leaves the interval of its backups to Rollcall. */
 export function leavesBackupsToFailover(project: ComposeProject): boolean {

@@ -14,13 +14,15 @@ import { union } from 'rollcall-core/model/lists'
 import type { HostContainer } from 'rollcall-core/model/observed-record'
 import { dataModesOn } from 'rollcall-core/model/project-record'
 import { isJob } from 'rollcall-core/model/revision'
-import { defaultBackupOf } from '../../model/failover/service-defaults.ts'
+import { defaultBackupOf, hasMirrorDefault } from '../../model/failover/service-defaults.ts'
 import type { ProjectState } from '../projects/project-state.ts'
 import { containersOf } from '../projects/project-state.ts'
 
 export interface BackedUpData extends DataSet {
   host: Host
   policy: BackupPolicy
+  /** As in `BackupJob`. */
+  mayStretch: true | undefined
   /** The names of the volumes, and the paths. Without shared data. */
   sources: string[]
   /** The result of `dataMountsIn`. */
@@ -61,8 +63,9 @@ export function backedUpData(state: ProjectState, hosts: readonly Host[]): Backe
     const modes = modesOf(allMounts, hostModes)
     const lists = containers.map(({ container }) => mountListOf(container, hostModes))
     const dataHost = hasDataPerHost(state, service) ? host.name : ''
+    const mayStretch = hasMirrorDefault(state.record.services[service], Labels) || undefined
     if (sources.length > 0 || (policy.isExplicit && unshared.length === allMounts.length))
-      found.push({ project: state.name, service, dataHost, host, policy, sources, mounts, modes, lists })
+      found.push({ project: state.name, service, dataHost, host, policy, mayStretch, sources, mounts, modes, lists })
   }
   const labels = containersOf(state).map(({ container }) => container.Labels)
   const members = found.filter(
@@ -72,6 +75,7 @@ export function backedUpData(state: ProjectState, hosts: readonly Host[]): Backe
   // A takeover needs one moment of the whole unit.
   const interval = Math.min(...members.map(({ policy }) => policy.interval))
   for (const { policy } of members) policy.interval = interval
+  if (members.some(({ mayStretch }) => !mayStretch)) for (const member of members) member.mayStretch = undefined
   // A prune removes a finished job, and that must not end the backups of its unit.
   const isFleeting = (each: BackedUpData): number => Number(members.includes(each) && isJob(each.service, labels))
   const ranked = found.sort(

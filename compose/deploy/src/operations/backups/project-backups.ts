@@ -288,6 +288,7 @@ export class ProjectBackups {
         keyVersion,
         isNew,
         interval,
+        mayStretch: each.mayStretch,
         pauseMax,
         revision,
         receiver,

@@ -180,6 +180,7 @@ export function jobsOf({ hosts }: Resources, { state }: ProjectWithRevisions, { 
       isNew,
       revision,
       interval,
+      mayStretch: data.mayStretch,
       pauseMax,
     }
   })
