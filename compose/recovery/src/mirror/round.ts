@@ -11,6 +11,7 @@
 import type { Millis } from 'registry/model'
 import type { MountCost } from '../data/crowded-mounts.ts'
 import type { DataItem } from '../data/data-items.ts'
+import { writersOf } from '../data/writers.ts'
 import type { RecoveryContext } from '../host/context.ts'
 import { Clones } from '../trees/clones.ts'
 import type { Differences } from '../trees/differences.ts'
@@ -217,7 +218,7 @@ export class Round {
     try {
       wasQuiet = await whileQuiet(items, isBrief, read)
       if (!isBrief) await baseline.outbox.sendAll(connection)
-      await allClones.readAll(() => baseline.outbox.sendMost(connection))
+      await allClones.readAll(writersOf(this.#context, items), () => baseline.outbox.sendMost(connection))
       return wasQuiet ? outcome : 'disturbed'
     } finally {
       for (const each of tracked) each.endFreeze(wasQuiet)

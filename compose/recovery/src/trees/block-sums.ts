@@ -7,7 +7,8 @@ import fs from 'node:fs'
 import xxhash from 'xxhash-wasm'
 import { isTurnOver, nextTurn } from '../system/turns.ts'
 import type { BlockRange } from './block-ranges.ts'
-import { systemCalls } from './system-calls.ts'
+import { reservedRanges } from './extents.ts'
+import { type SystemCall, systemCalls } from './system-calls.ts'
 import { pathOfDescriptor } from './tree.ts'
 
 /** The checksums of each region in Base64, by the number of the region. A block of zeros has the checksum 0, and a region of zeros is absent. */
@@ -47,6 +48,8 @@ export const blocksPerRegion = 64
 export const regionSize = blockSize * blocksPerRegion
 /** To read fewer zeros is cheaper than to ask for the holes. */
 const readableHolesMax = 64e6
+/** The same for reserved blocks, whose zeros also fill the page cache. */
+const readableReserveMax = 8e6
 const coarseLength = 12
 const wholeRegion: readonly BlockRange[] = [[0, blocksPerRegion]]
 
@@ -178,7 +181,7 @@ function changesIn(position: number, length: number): ChangedBlocks[] {
   return changes
 }
 
-/** Skips the regions of a very sparse file that are holes now, and were zeros before. */
+/** Skips the regions that are holes or only reserved now, and were zeros before, if the file has many of them. */
 export async function regionsToRead(
   { file, size, regions, signal }: FileReading,
   before: BlockSums,
@@ -189,8 +192,15 @@ export async function regionsToRead(
     const start = Math.max(from, first)
     return Array.from({ length: Math.min(to, end) - start }, (_, at) => start + at)
   }
-  if (size < readableHolesMax || size - fs.fstatSync(file).blocks * 512 < readableHolesMax) return within(first, end)
-  const [ranges = ''] = await systemCalls([['ranges', pathOfDescriptor(file)]], signal)
+  const isSparse = size >= readableHolesMax && size - fs.fstatSync(file).blocks * 512 >= readableHolesMax
+  const isLong = (end - first) * regionSize >= readableReserveMax
+  const reserved = isLong ? await reservedRanges(file, [first * regionSize, end * regionSize], signal) : []
+  if (!isSparse && reserved.reduce((sum, [from, to]) => sum + to - from, 0) < readableReserveMax)
+    return within(first, end)
+  const path = pathOfDescriptor(file)
+  // A reserved block counts as data while the page cache has it, and each reading leaves some zeros there.
+  const evictions = reserved.map(([from, to]): SystemCall => ['evict', path, from, to])
+  const ranges = (await systemCalls([...evictions, ['ranges', path]], signal)).at(-1) ?? ''
   const withData = [...ranges.matchAll(/(\d+) (\d+)/g)].flatMap(([, from, to]) =>
     within(Math.floor(Number(from) / regionSize), Math.ceil(Number(to) / regionSize)),
   )

@@ -4,7 +4,7 @@ import type { ContainerDetails } from 'rollcall-core/model/docker-shapes'
 import { put } from '../../../test/file-site.ts'
 import { listEntries } from '../../../test/listed-entries.ts'
 import type { Writers } from './direct-writes.ts'
-import { settleListed } from './settled-stamps.ts'
+import { quietUntilNow, settleListed } from './settled-stamps.ts'
 
 describe('the settling of stamps', () => {
   const { now } = Date
@@ -30,6 +30,22 @@ describe('the settling of stamps', () => {
   it('asks for no writers while no file is quiet', async () => {
     Date.now = () => now() - 60_000
     assert.deepEqual(await settledPaths(() => assert.fail('Docker was asked')), [])
+  })
+
+  it('trusts a ctime in the future only after it has known that ctime for a while', () => {
+    const { now: monotonicNow } = performance
+    const future = { changedAt: now() + 7_200_000 }
+    const isQuietAtFirst = quietUntilNow()
+    assert.equal(isQuietAtFirst(future), false)
+    assert.equal(quietUntilNow()(future), false)
+    performance.now = () => monotonicNow.call(performance) + 5000
+    try {
+      assert.equal(quietUntilNow()(future), true)
+      assert.equal(quietUntilNow()({ changedAt: future.changedAt + 5000 }), false)
+      assert.equal(isQuietAtFirst(future), false)
+    } finally {
+      performance.now = monotonicNow
+    }
   })
 
   it('trusts no file that may have direct writes in flight, if it cannot wait for these writes', async () => {

@@ -8,6 +8,9 @@
  * 3. The file is flushed. After a flush, even a write through mmap updates the ctime.
  *
  * Only then may the pass read the file. Stamps are compared for equality, so a step of the clock between passes does no harm.
+ *
+ * A ctime in the future is from before such a step, or from a file system with its own clock. In both cases, a further write gets another
+ * ctime once this process has known that ctime for a while.
  */
 import fs from 'node:fs'
 import { promisify } from 'node:util'
@@ -33,6 +36,10 @@ interface TreeSettling extends TreeExtent {
 
 /** Some file systems round their times. */
 export const timeSlack: Millis = 2000
+
+const second: Millis = 1000
+/** When this process has first seen a ctime in each second of the future, on the monotonic clock. */
+const futureSeconds = new Map<number, Millis>()
 
 /** Settles the quiet entries among these entries. No other entry is settled. Never call this during a pause. */
 export async function settleListed(
@@ -70,10 +77,14 @@ export async function settleTree({ writers, isKnown, onSettled, ...extent }: Tre
 export function quietUntilNow(): IsSettled {
   const monotonic = performance.now()
   let wall = Date.now()
+  for (const key of futureSeconds.keys()) if (key * second < wall) futureSeconds.delete(key)
   return ({ changedAt }) => {
+    const now = Date.now()
     // The clock may have been set back meanwhile.
-    wall = Math.min(wall, Date.now() - (performance.now() - monotonic))
-    return changedAt < wall - timeSlack
+    wall = Math.min(wall, now - (performance.now() - monotonic))
+    if (changedAt <= now + timeSlack) return changedAt < wall - timeSlack
+    const seenAt = futureSeconds.getOrInsert(Math.floor(changedAt / second), performance.now())
+    return seenAt + second < monotonic - timeSlack
   }
 }
 

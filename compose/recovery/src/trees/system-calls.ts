@@ -11,6 +11,8 @@ import { isTurnOver, nextTurn } from '../system/turns.ts'
  * - `read` returns the attributes, or `gone` unless the path has this inode.
  * - `write` replaces the attributes, and sets the time. `offer` does the same, but leaves out each attribute that the file system refuses.
  * - `ranges` returns `START END …` for the parts of a file that are no holes.
+ * - `extents` returns `START DISK_POSITION LENGTH FLAGS …` for a range of a file, as FIEMAP reports them, and otherwise nothing.
+ * - `evict` removes the clean pages of a range from the page cache, and begins to write the dirty pages.
  * - `touch` gives the file with this inode a new ctime and atime, if the file allows that. The mtime stays.
  */
 export type SystemCall =
@@ -19,18 +21,19 @@ export type SystemCall =
   | [name: 'node', path: string, mode: number, device: string]
   | [name: 'hole', path: string, position: number, length: number]
   | [name: 'ranges', path: string]
+  | [name: 'extents' | 'evict', path: string, start: number, end: number]
 
 /** In the order of the variables in the program's first line. */
 const callNumbers: Partial<Record<NodeJS.Architecture, number[]>> = {
-  x64: [195, 192, 189, 198, 280, 259, 285],
-  arm64: [12, 9, 6, 15, 88, 33, 47],
+  x64: [195, 192, 189, 198, 280, 259, 285, 221],
+  arm64: [12, 9, 6, 15, 88, 33, 47, 223],
 }
 
 /** The skipped attributes belong to the host or to its file system. XFS shows root each ACL a second time, in its own format. */
 const program = String.raw`
-my ($llistxattr, $lgetxattr, $lsetxattr, $lremovexattr, $utimensat, $mknodat, $fallocate) = map { $_ + 0 } @ARGV;
+my ($llistxattr, $lgetxattr, $lsetxattr, $lremovexattr, $utimensat, $mknodat, $fallocate, $fadvise) = map { $_ + 0 } @ARGV;
 my ($AT_FDCWD, $AT_SYMLINK_NOFOLLOW, $UTIME_NOW, $UTIME_OMIT, $PUNCH_HOLE, $SEEK_DATA, $SEEK_HOLE) = (-100, 256, 2**30 - 1, 2**30 - 2, 3, 3, 4);
-my ($ENXIO, $EOPNOTSUPP) = (6, 95);
+my ($ENXIO, $EOPNOTSUPP, $FS_IOC_FIEMAP, $FADV_DONTNEED) = (6, 95, 0xc020660b, 4);
 my $buffer = "\0" x 65536;
 my ($path, $isOffer);
 sub fail { die "cannot $_[0] $path: $!\n" }
@@ -88,6 +91,25 @@ my %calls = (
     }
     $! == $ENXIO or fail('find the holes of');
     return "@ranges";
+  },
+  extents => sub {
+    my ($start, $end) = @_;
+    open(my $file, '<', $path) or fail('open');
+    my @extents;
+    while ($start < $end) {
+      my $map = pack 'Q2 L4 x57344', $start, $end - $start, 0, 0, 1024, 0;
+      ioctl($file, $FS_IOC_FIEMAP, $map) or last;
+      my $count = unpack 'x20 L', $map or last;
+      push @extents, unpack "x32 (Q3 x16 L x12)$count", $map;
+      $extents[-4] + $extents[-2] > $start or last;
+      $start = $extents[-4] + $extents[-2];
+    }
+    return "@extents";
+  },
+  evict => sub {
+    open(my $file, '<', $path) or fail('open');
+    syscall($fadvise, fileno $file, $_[0] + 0, $_[1] - $_[0], $FADV_DONTNEED);
+    return '';
   },
 );
 while (my $line = <STDIN>) {

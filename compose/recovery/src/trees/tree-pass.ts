@@ -9,6 +9,7 @@ import { toBytes } from 'rollcall-core/files/byte-paths'
 import { isTurnOver, nextTurn } from '../system/turns.ts'
 import type { BlockRange } from './block-ranges.ts'
 import { readRegions, regionSize } from './block-sums.ts'
+import { changedBlocksOf } from './clone-changes.ts'
 import type { Clones, ReadClone } from './clones.ts'
 import type { CopyTree } from './copy-tree.ts'
 import { type PassTarget, PassWriter } from './pass-writer.ts'
@@ -128,21 +129,25 @@ export class TreePass {
   }
 
   async #putFile(step: Step, entry: Entry): Promise<void> {
-    const { top, isPostponed, clones, tracking } = this.#settings
+    const { top, seed, isPostponed, clones, tracking } = this.#settings
     const { listed, before, path } = step
     if (before && isPostponed?.(listed, before)) return
     const tracked = tracking && { isDirect: tracking.isDirect(listed) }
     const file = openFile(top, path, listed.inode, tracked) ?? this.#openOtherName(listed)
     if (file === undefined) return
-    const readClone: ReadClone = async (clone, ready) => {
+    const readClone: ReadClone = async (clone, original, ready) => {
       const target = { ...this.#settings.target, ready }
       // The limit of the pause no longer applies.
       const pass = new TreePass({ ...this.#settings, target, signal: undefined })
-      await pass.#putContent(step, entry, clone)
+      const changed =
+        before && original !== undefined
+          ? await changedBlocksOf(seed, { clone, original, size: entry.size }, before.sums)
+          : undefined
+      await pass.#putContent(step, entry, clone, changed)
       await pass.#cut()
     }
     try {
-      const isCloned = await clones?.add(toBytes(top) + path, file, listed.size, readClone)
+      const isCloned = await clones?.add(toBytes(top) + path, file, listed, readClone)
       if (!isCloned) await this.#putContent(step, entry, file)
     } finally {
       fs.closeSync(file)
@@ -159,7 +164,8 @@ export class TreePass {
     return undefined
   }
 
-  async #putContent(step: Step, entry: Entry, file: number): Promise<void> {
+  /** @param changed the only blocks that can differ from the copy */
+  async #putContent(step: Step, entry: Entry, file: number, changed?: BlockRange[]): Promise<void> {
     const { seed, isCoarse, tracking, onRead, signal } = this.#settings
     const { listed, before, path } = step
     const writer = this.#writer
@@ -171,7 +177,7 @@ export class TreePass {
     let present = before ?? unfinished
     let overwrittenRegion: number | undefined
     if (before === undefined) this.#create(step, unfinished)
-    const blocks = tracking?.beginReading(listed, before, entry.stamp !== '')
+    const blocks = tracking?.beginReading(listed, before, entry.stamp !== '') ?? changed
     const reading = { file, size: entry.size, regions: [first, end] as const, blocks, isCoarse }
     for await (const { region, sum, changes } of readRegions(seed, reading, before?.sums ?? {})) {
       for (const change of changes) writer.write(path, unfinished, change)
