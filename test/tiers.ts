@@ -55,6 +55,7 @@ export const testRows: readonly TestRow[] = [
   ['compose/test/marked-{moves,restores}', 'ci', 'deploy', 15],
   ['compose/test/mirror-power-cuts', 'ci', 'deploy', 60],
   ['compose/test/slow-writes', 'ci', 'deploy', 40],
+  ['compose/test/needless-reads', 'ci', 'deploy', 20],
   ['compose/test/kernel-tracker', 'ci', 'deploy', 20],
   ['compose/test/{checkouts,drain,move,open-cluster}', 'ci', 'deploy', 15],
   ['compose/test/{backup-moments,project-protection,restore-faults}', 'ci', 'deploy', 15],
