@@ -35,10 +35,10 @@ export async function dataItemsOf(
   { root, engine }: RecoveryContext,
   containers: readonly MountList[],
   plannedVolumes: readonly InspectedVolume[] = [],
+  table: MountTable = new MountTable(root),
 ): Promise<{ items: DataItem[]; skipped: string[] }> {
   const found: DataItem[] = []
   const skipped = new Set<string>()
-  const table = new MountTable(root)
   for (const { number, mounts, modes } of containers.toSorted((one, other) => one.number - other.number))
     for (const mount of mounts.toSorted(byDestination)) {
       const { Type, Name = '', Source, Destination, RW } = mount
@@ -100,7 +100,7 @@ function survey(
   const resolved = table.resolve(path)
   const kind = dataKindOf({ volume, fileSystem: table.mountOf(resolved).fileSystem })
   if (kind !== 'local') return { kind }
-  const place = placeOf(root, resolved)
+  const place = placeOf(root, resolved, table)
   return { kind: dataKindOf({ volume, paths: [path, place.path], isSpecial: place.type === 'other' }), place }
 }
 

@@ -33,9 +33,10 @@ export async function unitPartsOf(
   volumes: readonly InspectedVolume[],
   isIncluded: (part: UnitPart) => boolean = () => true,
 ): Promise<UnitParts> {
+  const table = new MountTable(context.root)
   const found: UnitPart[] = []
   for (const job of plan.data.jobs)
-    for (const item of (await dataItemsOf(context, plannedMounts(plan, job.service), volumes)).items)
+    for (const item of (await dataItemsOf(context, plannedMounts(plan, job.service), volumes, table)).items)
       found.push({ key: `${job.service}/${item.name}`, job, item })
   const all = found.filter(isIncluded)
   const outer = all.filter(({ item: { place } }, at) =>
@@ -43,7 +44,7 @@ export async function unitPartsOf(
       item.place.path === place.path ? other >= at : !isWithin(place.path, item.place.path),
     ),
   )
-  const { items, skipped } = await dataItemsOf(context, plannedMounts(plan), volumes)
+  const { items, skipped } = await dataItemsOf(context, plannedMounts(plan), volumes, table)
   const uncovered = items.find(({ place }) => !all.some(({ item }) => isWithin(place.path, item.place.path)))
   return { all, outer, lacked: skipped[0] ?? uncovered?.title }
 }

@@ -36,13 +36,12 @@ export interface Content {
 }
 
 /** Touches the path, and so waits for the server of a network mount. */
-export function placeOf(root: string, requested: string): Place {
+export function placeOf(root: string, requested: string, mounts: MountTable = new MountTable(root)): Place {
   const { existing, rest } = resolveBelow(root, requested)
   const path = posix.join(existing, ...rest)
   const stats = fs.lstatSync(root + existing)
   const type = rest.length > 0 ? 'missing' : stats.isDirectory() ? 'directory' : stats.isFile() ? 'file' : 'other'
   const { bavail, bsize, files, ffree } = fs.statfsSync(root + existing)
-  const mounts = new MountTable(root)
   const { point, fileSystem } = mounts.mountOf(path)
   return {
     path,
@@ -62,7 +61,7 @@ export function placeOf(root: string, requested: string): Place {
 export function untouchedPlaceOf(root: string, requested: string): Place {
   const mounts = new MountTable(root)
   const path = mounts.resolve(requested)
-  if (!mounts.isOnNetwork(path)) return placeOf(root, path)
+  if (!mounts.isOnNetwork(path)) return placeOf(root, path, mounts)
   const { point: mountPoint, fileSystem } = mounts.mountOf(path)
   const space = { device: 0, freeBytes: 0, freeInodes: null }
   return { path, type: 'directory', isEmpty: false, existing: path, mountPoint, fileSystem, mountsBelow: [], ...space }
