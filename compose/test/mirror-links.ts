@@ -1,5 +1,5 @@
 /** Connects one port of the recovery processes in memory, such as that of the mirrors. TLS runs as in the product. */
-import { type Duplex, duplexPair } from 'node:stream'
+import { type Duplex, duplexPair, Transform } from 'node:stream'
 import type { PeerNetwork } from 'rollcall-recovery/peers/peer-connections'
 
 export class MirrorLinks {
@@ -30,7 +30,8 @@ export class MirrorLinks {
   #connect(own: string, address: string): Duplex {
     const [client, near] = duplexPair()
     const [far, server] = duplexPair()
-    const streams = [client, near, far, server]
+    const segments = near.pipe(segmenter())
+    const streams = [client, near, segments, far, server]
     const link = {
       addresses: [own, address],
       end: () => {
@@ -39,13 +40,13 @@ export class MirrorLinks {
       },
     }
     for (const stream of streams) stream.on('error', () => {}).on('close', link.end)
-    near.on('data', (chunk) => {
+    segments.on('data', (chunk) => {
       this.sentBytes += chunk.length
       this.onSend(chunk.length)
       if (this.sentBytes > this.byteLimit) return link.end()
-      if (!far.write(chunk) && far.writableLength > this.window) near.pause()
+      if (!far.write(chunk) && far.writableLength > this.window) segments.pause()
     })
-    far.on('drain', () => near.resume())
+    far.on('drain', () => segments.resume())
     far.on('data', (chunk) => near.write(chunk))
     this.#links.add(link)
     const accept = this.#listeners.get(address)
@@ -53,4 +54,17 @@ export class MirrorLinks {
     else setImmediate(link.end)
     return client
   }
+}
+
+/** A network carries a large write in pieces, so a broken connection delivers the beginning of that write. */
+function segmenter(): Transform {
+  const size = 256 * 1024
+  return new Transform({
+    objectMode: true,
+    highWaterMark: 1,
+    transform(chunk: Buffer, _encoding, done) {
+      for (let at = 0; at < chunk.length; at += size) this.push(chunk.subarray(at, at + size))
+      done()
+    },
+  })
 }

@@ -103,6 +103,24 @@ describe('the transfers to a mirror', () => {
     assert.equal(fs.readFileSync(`${copyOf('uploads')}/upload`, 'utf8'), 'beginning, middle, end')
   })
 
+  it('compress the changes of a round', async () => {
+    await confirmedRound()
+    fs.writeFileSync(table, 'second row, '.repeat(100_000))
+    assertBelow(await equalRound(), 20_000)
+  })
+
+  it('write a first copy only once', async () => {
+    addUploads('video', 1, 10e6)
+    let written = 0
+    pair.standby.watch(({ name, args }) => {
+      if (name === 'writeFile') written += (args[1] as Buffer).length
+      if (name === 'write' && Buffer.isBuffer(args[1])) written += args[3] as number
+    })
+    await equalRound()
+    assert.ok(written > 10e6, `the test has seen only ${written} bytes`)
+    assertBelow(written, 10.1e6)
+  })
+
   describe('continue an interrupted round', () => {
     beforeEach(async () => {
       await confirmedRound()

@@ -75,7 +75,7 @@ export const mirrorBugs: Record<string, PlantedBug> = {
   },
   'the record precedes the flush of the journal': {
     file: 'recovery/src/mirror/mirror-copy.ts',
-    find: 'await flushFiles(journal, [this.#arrivingPass(round, pass)])',
+    find: 'await flushFiles(journal, paths)',
     replace: '',
     fileSystem: 'ext4',
   },

@@ -24,11 +24,18 @@ export class Channel {
     return this.write(`${JSON.stringify(message)}\n`)
   }
 
-  /** Sends the size as a message, and then the bytes. No other write gets between the two. */
+  /** Sends the size as a message, and then the bytes. */
   sendFrame(bytes: Buffer): Promise<void> {
+    return this.sendWith(bytes.length, [bytes])
+  }
+
+  /** Sends the message, and then the chunks. No other write gets between them. */
+  sendWith(message: unknown, chunks: readonly Buffer[]): Promise<void> {
+    const pieces = [`${JSON.stringify(message)}\n`, ...chunks]
+    const last = pieces.pop() as string | Buffer
     this.#output.cork()
-    this.#output.write(`${bytes.length}\n`)
-    const written = this.write(bytes)
+    for (const piece of pieces) this.#output.write(piece)
+    const written = this.write(last)
     this.#output.uncork()
     return written
   }

@@ -120,6 +120,11 @@ export class MirrorRecords {
     this.#save(mirrorsFolder, record)
   }
 
+  /** Nothing else may save the record meanwhile. */
+  saveMoment(moment: MirrorMoment, signal: AbortSignal): Promise<void> {
+    return this.#files.replace(jsonFileIn(mirrorsFolder, this.#project), { ...this.mirror, moment }, signal)
+  }
+
   get sources(): MirrorSources {
     return this.#read<{ sources: MirrorSources }>(folders.sources, sourcesSchema)?.sources ?? {}
   }

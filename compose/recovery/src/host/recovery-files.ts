@@ -17,6 +17,7 @@ import { NewerFormat, storedFormat, storedJson } from 'rollcall-core/model/store
 import * as z from 'zod/mini'
 import { flushPaths } from '../moves/renames.ts'
 import { planWrite } from '../system/atomic-write.ts'
+import { flushFiles } from '../system/programs.ts'
 
 const text = z.string()
 /** These names become paths. */
@@ -144,7 +145,22 @@ export class RecoveryFiles {
   }
 
   write(path: string, value: object): void {
-    this.writeText(path, JSON.stringify({ ...value, format: storedFormat }))
+    this.writeText(path, storedText(value))
+  }
+
+  /** For an existing file with one writer. Does not make this thread wait for the disk. @param signal keeps the former content */
+  async replace(path: string, value: object, signal: AbortSignal): Promise<void> {
+    const file = `${this.directory}/${path}`
+    const temporary = `${file}.new`
+    try {
+      fs.writeFileSync(temporary, storedText(value), { mode: 0o600 })
+      await flushFiles(this.directory, [temporary])
+      signal.throwIfAborted()
+      fs.renameSync(temporary, file)
+    } finally {
+      fs.rmSync(temporary, { force: true })
+    }
+    await flushFiles(this.directory, [dirname(file)])
   }
 
   /** @param publish gives the complete file its name @returns the path in this container */
@@ -201,6 +217,7 @@ export function pathBelow(root: string, path: string): string {
 /** The secrets are random and long, so a fast hash is enough. */
 export const htpasswdHash = (secret: string): string => `{SHA}${createHash('sha1').update(secret).digest('base64')}`
 
+const storedText = (value: object): string => JSON.stringify({ ...value, format: storedFormat })
 const planFile = (project: string): string => jsonFileIn('plans', project)
 const networksFile = (project: string): string => jsonFileIn('networks', project)
 

@@ -3,13 +3,11 @@ import type { Duplex } from 'node:stream'
 import { type Reply, type Result, resultOf } from 'rollcall-core/protocol/calls'
 import { Channel, ChannelClosed } from 'rollcall-core/protocol/channel'
 import type { RoomNeed } from '../trees/room-need.ts'
+import { OutgoingPass } from './pass-frames.ts'
 import type { Greeting, MirrorOperations, PassHeader, StandbyReport } from './round-protocol.ts'
 
 /** The link has failed, or the unit has cancelled the round. */
 export class RoundInterrupted extends Error {}
-
-/** TLS keeps an encrypted copy of each write. */
-const frameSize = 256 * 1024
 
 export class MirrorConnection {
   readonly #socket: Duplex
@@ -20,6 +18,7 @@ export class MirrorConnection {
   #lastReply: Promise<unknown> = Promise.resolve()
   /** False for a standby of release 0.9.0. */
   #answersForRoom = true
+  #acceptsZstd = false
 
   constructor(socket: Duplex, standby: string) {
     this.#socket = socket.on('error', () => {})
@@ -46,19 +45,19 @@ export class MirrorConnection {
 
   async greet(greeting: Greeting): Promise<StandbyReport> {
     const report = await this.call('greet', greeting)
-    if (typeof report === 'object' && report !== null) return report
+    if (typeof report === 'object' && report !== null) {
+      this.#acceptsZstd = report.acceptsZstd === true
+      return report
+    }
     this.#answersForRoom = false
     return { moment: report ?? undefined }
   }
 
-  /** The caller may ignore the result. @returns why the standby has no room for the pass */
-  sendPass(part: number, changes: Buffer, header: PassHeader): Promise<string | undefined> {
+  /** The caller may ignore the result. @param changes the whole pass @returns why the standby has no room for the pass */
+  sendPass(part: number, changes: readonly Buffer[], header: PassHeader): Promise<string | undefined> {
+    const pass = new OutgoingPass(changes, { offset: header.offset, compresses: this.#acceptsZstd })
     const reply = this.call('change', part, header)
-    this.#write(async () => {
-      for (let at = 0; at < changes.length; at += frameSize)
-        await this.#channel.sendFrame(changes.subarray(at, at + frameSize))
-      await this.#channel.send(null)
-    })
+    this.#write(() => pass.send(this.#channel))
     return reply
   }
 

@@ -3,7 +3,7 @@
  *
  *   tree                the copy
  *   journal-ID/N        the changes of pass N of the round ID, until they are applied and on the disk
- *   journal-ID/N.part   a pass that is still arriving
+ *   journal-ID/N.part   a pass that is still arriving, or is not flushed yet
  *   manifests.json      the deployed files in the data
  */
 import { hash } from 'node:crypto'
@@ -20,6 +20,7 @@ import { flushFiles, removePaths } from '../system/programs.ts'
 import { applyChanges } from '../trees/apply-changes.ts'
 
 const journalPrefix = 'journal-'
+const readSizeMax = 2 ** 20
 
 /** The host's path of the directory for the data that belongs at this place. */
 export function copyDirectoryOf(root: string, project: string, { path, mountPoint }: Place): string {
@@ -51,43 +52,25 @@ export class MirrorCopy {
     await flushFiles(this.directory, [posix.dirname(this.directory)])
   }
 
-  /** Stores a pass, or its rest. Call `keep` or `applyAtOnce` next. @param onWritten gets the size so far */
-  async receive(
-    round: string,
-    pass: number,
-    changes: AsyncIterable<Buffer>,
-    offset: number,
-    onWritten: (size: number) => void,
-  ): Promise<void> {
-    fs.mkdirSync(this.#journalOf(round), { recursive: true, mode: 0o700 })
-    const file = fs.openSync(this.#arrivingPass(round, pass), 'a', 0o600)
-    try {
-      if (fs.fstatSync(file).size < offset) throw new Error(`the beginning of pass ${pass} has vanished`)
-      fs.ftruncateSync(file, offset)
-      let size = offset
-      for await (const chunk of changes) {
-        fs.writeFileSync(file, chunk)
-        size += chunk.length
-        onWritten(size)
-      }
-    } finally {
-      fs.closeSync(file)
-    }
+  /** Where a pass belongs until `keep` or `applyAtOnce`. */
+  arrivingPassOf(round: string, pass: number): string {
+    return `${this.#journalOf(round)}/${pass}.part`
   }
 
-  /** Adds a received pass to the journal. Returns when the pass is on the disk. */
-  async keep(round: string, pass: number): Promise<void> {
+  /** Adds received passes to the journal. Returns when the whole journal is on the disk. */
+  async keep(round: string, passes: readonly number[]): Promise<void> {
     const journal = this.#journalOf(round)
-    await flushFiles(journal, [this.#arrivingPass(round, pass)])
-    fs.renameSync(this.#arrivingPass(round, pass), `${journal}/${pass}`)
+    const paths = passes.map((pass) => this.arrivingPassOf(round, pass))
+    await flushFiles(journal, paths)
+    for (const pass of passes) fs.renameSync(this.arrivingPassOf(round, pass), `${journal}/${pass}`)
     await flushFiles(journal, [journal, this.directory])
   }
 
-  /** For a copy that has no moment to lose. The caller flushes the file system. */
-  async applyAtOnce(round: string, pass: number): Promise<void> {
-    const path = this.#arrivingPass(round, pass)
-    await this.#apply(path, false)
-    fs.unlinkSync(path)
+  /** For a copy that has no moment to lose. The caller flushes the file system. @param content undefined if the pass is in its file */
+  async applyAtOnce(round: string, pass: number, content: Buffer | undefined): Promise<void> {
+    const path = this.arrivingPassOf(round, pass)
+    await this.#apply(path, { isDurable: false, content })
+    if (content === undefined) fs.unlinkSync(path)
     await removeScratch(path)
   }
 
@@ -104,7 +87,7 @@ export class MirrorCopy {
   async applyJournal(round: string): Promise<void> {
     const journal = this.#journalOf(round)
     for (const { number } of this.passesOf(round)) {
-      await this.#apply(`${journal}/${number}`, true)
+      await this.#apply(`${journal}/${number}`, { isDurable: true })
       // A repetition of this pass could damage the result of the next pass.
       fs.unlinkSync(`${journal}/${number}`)
       await flushFiles(journal, [journal])
@@ -124,13 +107,12 @@ export class MirrorCopy {
     return `${this.directory}/${journalPrefix}${round}`
   }
 
-  #arrivingPass(round: string, pass: number): string {
-    return `${this.#journalOf(round)}/${pass}.part`
-  }
-
-  #apply(pass: string, isDurable: boolean): Promise<void> {
-    const changes = fs.createReadStream(pass, { highWaterMark: 1 << 20 })
+  #apply(pass: string, { isDurable, content }: { isDurable: boolean; content?: Buffer | undefined }): Promise<void> {
     const target = { top: this.top, scratch: scratchOf(pass), isDurable }
+    if (content) return applyChanges(target, channelOf([content]))
+    // Each read allocates this size.
+    const highWaterMark = Math.min(readSizeMax, fs.statSync(pass).size + 1)
+    const changes = fs.createReadStream(pass, { highWaterMark })
     return applyChanges(target, channelOf(changes)).finally(() => changes.destroy())
   }
 }
@@ -147,7 +129,7 @@ async function removeJournal(path: string): Promise<void> {
 }
 
 /** Adds the message that ends the changes. */
-function channelOf(changes: AsyncIterable<Buffer>): Channel {
+function channelOf(changes: AsyncIterable<Buffer> | Iterable<Buffer>): Channel {
   async function* ended(): AsyncIterable<Buffer> {
     yield* changes
     yield Buffer.from('null\n')

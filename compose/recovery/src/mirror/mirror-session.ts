@@ -15,10 +15,11 @@ import type { TreeSize } from '../trees/tree-size.ts'
 import { CopyDescription } from './copy-description.ts'
 import { examineInCopy, openInCopy, sumsOf } from './copy-reading.ts'
 import { adoptOldData } from './first-copies.ts'
-import type { IncomingRound } from './incoming-round.ts'
+import type { IncomingRound, PassSource } from './incoming-round.ts'
 import { type Mirror, NoRoomForJournal } from './mirror.ts'
 import { copyDirectoryOf, MirrorCopy } from './mirror-copy.ts'
 import { shortageOf, wouldFitInstead } from './mirror-room.ts'
+import { receivePass } from './pass-frames.ts'
 import type {
   DescribedEntry,
   ExaminedEntry,
@@ -41,6 +42,9 @@ export interface ExpectedRounds {
   /** Whether the data that this host has handed over may become the mirror. */
   mayReuseData: boolean
 }
+
+/** Gets the length of each further piece of a pass. @throws Error if the piece does not fit */
+type RequireRoom = (length: number) => void
 
 /** Other programs write too, so the room is measured again after this many bytes. */
 const roomCheckStep = 8e6
@@ -120,6 +124,7 @@ class MirrorSession implements MirrorOperations {
       moment: mirror.moment?.id,
       received: interrupted.round === undefined ? undefined : mirror.findRound(interrupted.round)?.received,
       isDescribing: interrupted.seed !== undefined && interrupted.seed === mirror.description?.settings.seed,
+      acceptsZstd: true,
     }
   }
 
@@ -250,22 +255,22 @@ class MirrorSession implements MirrorOperations {
 
   async change(part: number, header?: PassHeader): Promise<string | undefined> {
     const { incoming } = this.#openRound
-    const frames = this.#channel.frames()
     const shortage = header && this.#shortageOf(header.needs)
+    const requireRoom = header ? announcedRoomOf(part, header) : this.#measuredRoomOf(part)
+    const source: PassSource = (take) =>
+      receivePass(this.#channel, (bytes) => {
+        requireRoom(bytes.length)
+        take(bytes)
+      })
     try {
-      if (shortage === undefined)
-        await incoming.receive(
-          this.#copyOf(part),
-          header ? frames : this.#whileRoomLasts(part, frames),
-          header?.offset ?? 0,
-        )
+      if (shortage === undefined) await incoming.receive(this.#copyOf(part), source, header?.offset ?? 0)
     } catch (error) {
       if (!(error instanceof ChannelClosed)) await this.#mirror.discardUnconfirmed()
       throw error
     }
     if (shortage === undefined) return undefined
     await this.#mirror.discardUnconfirmed()
-    for await (const _ of frames);
+    await receivePass(this.#channel, () => {})
     return shortage
   }
 
@@ -273,16 +278,23 @@ class MirrorSession implements MirrorOperations {
     const { incoming, beganAt } = this.#openRound
     const { id, hasJournal, bytes } = incoming
     const { plan, epoch } = this.#expected.sender
-    for (const { copy } of hasJournal ? [] : this.#parts) await flushFileSystem(copy.directory)
+    try {
+      await incoming.flush()
+      for (const { copy } of hasJournal ? [] : this.#parts) await flushFileSystem(copy.directory)
+    } catch (error) {
+      // A second flush would succeed without the lost data.
+      await this.#mirror.discardUnconfirmed()
+      throw error
+    }
     // Other programs may have filled the disk since the last pass.
     const shortage = this.#shortageOf(needs)
     if (shortage !== undefined) {
       await this.#mirror.discardUnconfirmed()
       throw new Error(shortage)
     }
-    this.#closing.throwIfAborted()
     const at = Math.floor(Math.min(beganAt + Number(delay), this.#context.now()))
-    this.#mirror.confirm({ id, plan, epoch, backupEpochs: this.#backupEpochs, at, innerOrigins, pause, bytes })
+    const moment = { id, plan, epoch, backupEpochs: this.#backupEpochs, at, innerOrigins, pause, bytes }
+    await this.#mirror.confirm(moment, this.#closing)
     this.#hasMoment = true
     return id
   }
@@ -293,19 +305,17 @@ class MirrorSession implements MirrorOperations {
   }
 
   /** For an owner of release 0.9.0, which does not tell the size of a pass. */
-  async *#whileRoomLasts(part: number, chunks: AsyncIterable<Buffer>): AsyncIterable<Buffer> {
+  #measuredRoomOf(part: number): RequireRoom {
     const { incoming } = this.#openRound
     let size = incoming.hasJournal ? incoming.bytes : 0
     let checkedSize = 0
-    for await (const chunk of chunks) {
-      size += chunk.length
-      if (size > checkedSize) {
-        const needs = this.#parts.map((_, at) => (at === part ? { ...noNeed, bytes: size + roomCheckStep } : noNeed))
-        const shortage = this.#shortageOf(needs)
-        if (shortage !== undefined) throw new Error(shortage)
-        checkedSize = size + roomCheckStep / 2
-      }
-      yield chunk
+    return (length) => {
+      size += length
+      if (size <= checkedSize) return
+      const needs = this.#parts.map((_, at) => (at === part ? { ...noNeed, bytes: size + roomCheckStep } : noNeed))
+      const shortage = this.#shortageOf(needs)
+      if (shortage !== undefined) throw new Error(shortage)
+      checkedSize = size + roomCheckStep / 2
     }
   }
 
@@ -328,6 +338,16 @@ class MirrorSession implements MirrorOperations {
     const copy = this.#parts[part]?.copy
     if (copy === undefined) throw new Error(`the mirror has no part ${part}`)
     return copy
+  }
+}
+
+/** A few compressed bytes could otherwise fill the disk. */
+function announcedRoomOf(part: number, { offset, needs }: PassHeader): RequireRoom {
+  const sizeMax = needs[part]?.bytes ?? 0
+  let size = offset
+  return (length) => {
+    size += length
+    if (size > sizeMax) throw new Error(`a pass has more than the ${sizeMax} bytes that the owner has announced`)
   }
 }
 

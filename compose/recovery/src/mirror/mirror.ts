@@ -12,7 +12,7 @@ import { messageOf } from 'rollcall-core/model/errors'
 import { SerialQueues } from 'rollcall-core/model/serial-queues'
 import type { RecoveryContext } from '../host/context.ts'
 import { type MirrorMoment, type MirrorRecord, MirrorRecords } from '../host/mirror-records.ts'
-import { removePaths } from '../system/programs.ts'
+import { allEnded, removePaths } from '../system/programs.ts'
 import type { CopyDescription } from './copy-description.ts'
 import { IncomingRound } from './incoming-round.ts'
 import { MirrorCopy } from './mirror-copy.ts'
@@ -56,18 +56,19 @@ export class Mirror {
   async settle(): Promise<void> {
     const { host, log } = this.#context
     const record = this.records.mirror
+    const { moment } = record
     try {
-      if (record.moment && !record.takeover && !this.#copiesOf(record).every(({ exists }) => exists))
+      if (moment && !record.takeover && !this.#copiesOf(record).every(({ exists }) => exists))
         throw new Error('a part of the mirror has vanished')
       // The owner may continue an unconfirmed round, unless its journal is in the way.
-      if (record.moment ? this.hasFailed || this.#isDiskFull(record) : !this.#unconfirmed) await this.#removeJournals()
-      if (record.moment) for (const copy of this.#copiesOf(record)) await copy.applyJournal(record.moment.id)
+      if (moment ? this.hasFailed || this.#isDiskFull(record) : !this.#unconfirmed) await this.#removeJournals()
+      if (moment) await allEnded(this.#copiesOf(record).map((copy) => copy.applyJournal(moment.id)))
       this.#failure = ''
     } catch (error) {
       this.#failure = `${host} cannot apply a round to its mirror: ${messageOf(error)}`
       if (/no space left|quota exceeded/i.test(this.#failure))
         throw new NoRoomForJournal(`${this.#failure}. Free some space`, { cause: error })
-      if (!record.moment) throw new Error(this.#failure, { cause: error })
+      if (!moment) throw new Error(this.#failure, { cause: error })
       log('error', `${this.project}: ${this.#failure}. The next round compares all files`)
       this.invalidate()
       throw new Error(this.#failure, { cause: error })
@@ -96,9 +97,9 @@ export class Mirror {
     return this.#unconfirmed?.id === id ? this.#unconfirmed : undefined
   }
 
-  /** Call in turn. The unconfirmed round counts from this call. */
-  confirm(moment: MirrorMoment): void {
-    this.records.saveMirror({ ...this.records.mirror, moment })
+  /** Call in turn. Makes the unconfirmed round count, unless the signal fires first. */
+  async confirm(moment: MirrorMoment, signal: AbortSignal): Promise<void> {
+    await this.records.saveMoment(moment, signal)
     this.#unconfirmed = undefined
   }
 

@@ -28,8 +28,8 @@ export class NoRoomOnStandby extends Error {
   }
 }
 
-/** The owner prepares and sends a pass while the standby stores the pass before. */
-const windowSize = 1.5 * passSize
+/** The owner prepares a pass while the pass before travels, and the standby stores a third pass. All three fit in the spool's memory. */
+const windowSize = 2.5 * passSize
 
 export class Outbox {
   /** The bytes of the passes that wait. */
@@ -94,7 +94,7 @@ export class Outbox {
 
   /** Resolves when the standby has all passes. */
   async sendAll(connection: MirrorConnection): Promise<void> {
-    if (this.waiting > 2 * windowSize && this.#passes.every(({ reply }) => reply === undefined)) {
+    if (this.waiting > windowSize && this.#passes.every(({ reply }) => reply === undefined)) {
       const needs = this.remainingNeeds
       for (const { part, changes } of this.#passes) needs[part] = withBytes(needs[part] as RoomNeed, changes.length)
       const refusal = await connection.askForRoom(needs)
@@ -143,7 +143,7 @@ export class Outbox {
         if (onTheWay >= windowSize) break
         const { part, changes, needs } = pass
         const offset = pass === this.#passes[0] ? this.#received.bytes : 0
-        pass.reply ??= connection.sendPass(part, this.#spool.read(changes).subarray(offset), { offset, needs })
+        pass.reply ??= connection.sendPass(part, this.#spool.read(changes), { offset, needs })
         onTheWay += changes.length
       }
       if (this.waiting <= waitingMax) return

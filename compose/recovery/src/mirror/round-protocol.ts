@@ -49,6 +49,8 @@ export interface StandbyReport {
   isDescribing?: boolean
   /** Set if the journal of the confirmed round does not fit on the disk. Only `abandonJournal` may follow. */
   journalFailure?: string
+  /** Whether the frames of a pass may be compressed. */
+  acceptsZstd?: boolean
 }
 
 /** The complete passes of a round, and the bytes of the next pass. */
@@ -60,7 +62,7 @@ export interface ReceivedChanges {
 export interface PassHeader {
   /** The bytes of this pass that the standby has already. */
   offset: number
-  /** By part, what the standby needs for this pass, and to apply its journal. */
+  /** By part, what the standby needs for this pass, and to apply its journal. The pass is no larger than the bytes of its part. */
   needs: RoomNeed[]
 }
 

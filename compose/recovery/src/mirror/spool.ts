@@ -4,7 +4,7 @@ import fs from 'node:fs'
 import { sizeText } from 'registry/size-text'
 import type { RecoveryContext } from '../host/context.ts'
 
-/** The bytes themselves, or their place in the file. The chunks are joined only for sending, because that copy would lengthen the pause. */
+/** The bytes themselves, or their place in the file. */
 export type Spooled = { chunks: readonly Buffer[]; length: number } | { position: number; length: number }
 
 const inMemoryMax = 32e6
@@ -42,12 +42,12 @@ export class Spool {
     return { position, length: bytes.length }
   }
 
-  read(spooled: Spooled): Buffer {
-    if ('chunks' in spooled) return Buffer.concat(spooled.chunks)
+  read(spooled: Spooled): readonly Buffer[] {
+    if ('chunks' in spooled) return spooled.chunks
     const bytes = Buffer.allocUnsafe(spooled.length)
     if (fs.readSync(this.#file as number, bytes, 0, bytes.length, spooled.position) < bytes.length)
       throw new Error('the file with the changes of the pause is damaged')
-    return bytes
+    return [bytes]
   }
 
   /** Call in the order of `add`. */

@@ -27,6 +27,8 @@ const messageLengthMax = 10_000
 const reserveMax = 1e9
 /** Each flush waits for the disk, so one flush of the file system is faster than more than this many. */
 export const separateFlushesMax = 100
+/** Concurrent flushes share their wait for the disk. Node has four threads for all such work. */
+const concurrentFlushes = 3
 
 /** Returns only when the program and its children have ended. @returns the standard output @throws ProgramFailure */
 export async function runProgram(
@@ -81,13 +83,23 @@ export async function flushFileSystem(path: string): Promise<void> {
   await runProgram(['sync', '--file-system', path])
 }
 
-/** Writes these files and directories to the disk, and leaves other programs' files alone unless the list is long. @param fileSystem any path on their file system */
+/** Writes these files and directories to the disk in any order, and leaves other programs' files alone unless the list is long. @param fileSystem any path on their file system */
 export async function flushFiles(fileSystem: string, paths: readonly (string | Buffer)[]): Promise<void> {
   if (paths.length > separateFlushesMax) return flushFileSystem(fileSystem)
-  for (const path of paths) {
-    const file = await open(path, 'r')
-    await file.sync().finally(() => file.close())
+  const waiting = paths.values()
+  const flushWaiting = async (): Promise<void> => {
+    for (const path of waiting) {
+      const file = await open(path, 'r')
+      await file.sync().finally(() => file.close())
+    }
   }
+  await allEnded(Array.from({ length: concurrentFlushes }, flushWaiting))
+}
+
+/** Unlike `Promise.all`, leaves no work running after a failure. */
+export async function allEnded(works: readonly Promise<unknown>[]): Promise<void> {
+  await Promise.allSettled(works)
+  await Promise.all(works)
 }
 
 /** The bytes that may be written without touching the reserve. */
