@@ -42,6 +42,9 @@
 #   scripts/soak.sh history-bugs [SEEDS [NAME]]  the histories, those months and those commands find each planted bug, and after how many seeds
 #   scripts/soak.sh mirrors [SEEDS [--on ext4|xfs|btrfs|mixed] [--rounds N] [--data ordinary|modes]]  random changes, uploads, settings, crashes, slow links and full disks, each mirror and backup compared with its original (default 1-200; --on adds power cuts, slow writes and a lack of inodes, as root)
 #   scripts/soak.sh mirror-bugs [SEEDS [NAME]]  those histories find each planted bug (default 1-40; as root)
+#   scripts/soak.sh tracking [SEEDS [--rounds N] [--verbose]]  a container writes in every way, each tracked mirror and backup compared with its frozen original (default 1-40; as root)
+#   scripts/soak.sh tracking-bugs [SEEDS [REGEX]]  those histories fail without each part of the tracking, and the product notices that too (default 1-10; as root)
+#   scripts/soak.sh tracking-kernels [ROUNDS [SUITE...]]  those histories on Debian's Linux 6.1 and 6.12, in virtual machines (default 25, bookworm and trixie; as root)
 #   scripts/soak.sh deploy-speed [ROUNDS [--only PATTERN]]  `up`, `ps`, `logs` and `exec` for ten services with the plugin over ssh, and on one engine with Docker's ssh:// (default 5; as root)
 #   scripts/soak.sh updates [PROGRAM]  ten updates, broken versions and a drain under load, behind nginx and Traefik 3, or that program (as root)
 #   scripts/soak.sh host-loss [SECONDS [REGEX]]  HTTPS visitors while each host loses power, loses its cable and reboots; failover of a worker and PostgreSQL; then SECONDS of loaded cores (default 600; as root)
@@ -198,6 +201,15 @@ soak() {
       debian_need yes mkfs.xfs:xfsprogs mkfs.ext4:e2fsprogs mkfs.btrfs:btrfs-progs
       node test/soak/mirror-bugs.ts "${@:2}"
       ;;
+    tracking)
+      debian_need yes mkfs.ext4:e2fsprogs python3:python3
+      node test/soak/tracking.ts --seeds "${count:-1-40}" "${@:3}"
+      ;;
+    tracking-bugs)
+      debian_need yes mkfs.ext4:e2fsprogs python3:python3
+      node test/soak/tracking-bugs.ts "${@:2}"
+      ;;
+    tracking-kernels) test/soak/tracking-kernels.sh "${@:2}" ;;
     deploy-speed)
       scripts/hosts.sh install
       node test/bench/deploy.ts --rounds "${count:-5}" "${@:3}"
@@ -248,7 +260,7 @@ soak() {
       ;;
     all) for each in raft sim agents gossip processes faults properties; do soak "$each"; done ;;
     *)
-      echo "scripts/soak.sh: expected raft, sim, agents, gossip, swarm, fuzz-gossip, fuzz-rpc, fuzz-http, fuzz-dns, dns-saturation, busy-cores, dns-changes, idle, clients, peer, waits, go-library, processes, slow-disk, upgrades, faults, cuts, chaos, network, nat, nat-speed, kernel-relay, real-host, names, projects, differential, sequences, histories, docker-histories, backup-months, balance, host-sequences, job-sequences, history-bugs, mirrors, mirror-bugs, deploy-speed, updates, host-loss, healthy-services, month, move-speed, backup-speed, failover-speed, quickstart, registrator, explore, seeded, properties or all, received \"$name\"" >&2
+      echo "scripts/soak.sh: expected raft, sim, agents, gossip, swarm, fuzz-gossip, fuzz-rpc, fuzz-http, fuzz-dns, dns-saturation, busy-cores, dns-changes, idle, clients, peer, waits, go-library, processes, slow-disk, upgrades, faults, cuts, chaos, network, nat, nat-speed, kernel-relay, real-host, names, projects, differential, sequences, histories, docker-histories, backup-months, balance, host-sequences, job-sequences, history-bugs, mirrors, mirror-bugs, tracking, tracking-bugs, tracking-kernels, deploy-speed, updates, host-loss, healthy-services, month, move-speed, backup-speed, failover-speed, quickstart, registrator, explore, seeded, properties or all, received \"$name\"" >&2
       exit 2
       ;;
   esac

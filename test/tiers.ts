@@ -54,6 +54,7 @@ export const testRows: readonly TestRow[] = [
   ['compose/test/shared-{data,failover}', 'ci', 'deploy', 20],
   ['compose/test/marked-{moves,restores}', 'ci', 'deploy', 15],
   ['compose/test/mirror-power-cuts', 'ci', 'deploy', 60],
+  ['compose/test/tracking-histories', 'ci', 'deploy', 40],
   ['compose/test/slow-writes', 'ci', 'deploy', 40],
   ['compose/test/needless-reads', 'ci', 'deploy', 20],
   ['compose/test/kernel-tracker', 'ci', 'deploy', 20],

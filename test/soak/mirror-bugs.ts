@@ -6,28 +6,15 @@
  *
  * The name `modes` selects the bugs of write-once, disposable and shared data.
  */
-import { registerHooks } from 'node:module'
-import { sourceWith, urlOf } from '../../compose/test/histories/planted-bugs.ts'
 import { mirrorBugs, type PlantedBug } from '../../compose/test/mirrors/planted-bugs.ts'
+import { plantBugs, plugin } from './planted-modules.ts'
 import { parseSeeds } from './seed-list.ts'
 
 const seeds = parseSeeds(process.argv[2] || '1-40')
-const plugin = new URL('../../compose/', import.meta.url).href
 const wanted = process.argv[3] ?? ''
 const bugs = Object.entries(mirrorBugs).filter(([name, { data }]) => name.includes(wanted) || data === wanted)
 
-// Each bug gets its own copy of the modules, whose URLs end in `?NUMBER`.
-registerHooks({
-  resolve(specifier, context, next) {
-    const resolved = next(specifier, context)
-    const mark = /\?\d+$/.exec(context.parentURL ?? '')?.[0] ?? ''
-    return resolved.url.startsWith(plugin) ? { ...resolved, url: resolved.url + mark } : resolved
-  },
-  load(url, context, next) {
-    const [, bug] = bugs.find(([, each], number) => url === `${urlOf(each)}?${number}`) ?? []
-    return bug ? { format: 'module-typescript', source: sourceWith(bug), shortCircuit: true } : next(url, context)
-  },
-})
+plantBugs(bugs.map(([, bug]) => bug))
 
 /** @returns the first line of the failure, or '' */
 async function failureOf(seed: number, mark: string, { fileSystem, data }: PlantedBug): Promise<string> {

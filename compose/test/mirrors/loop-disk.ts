@@ -22,11 +22,13 @@ export class LoopDisk {
   device = ''
   readonly #image: string
   readonly #point: string
+  readonly #mountOptions: string[]
 
   /** @param options further options of `mkfs` */
-  constructor(image: string, point: string, fileSystem: FileSystem, blockSize = 4096, options: readonly string[] = []) {
+  constructor(image: string, point: string, fileSystem: FileSystem, blockSize = 4096, options: readonly string[] = [], mountOptions: readonly string[] = []) {
     this.#image = image
     this.#point = point
+    this.#mountOptions = [fileSystem === 'xfs' ? 'nouuid' : 'defaults', ...mountOptions]
     this.fileSystem = fileSystem
     run('truncate', '--size=320M', image)
     run(`mkfs.${fileSystem}`, '-q', ...formatOptions[fileSystem](blockSize), ...options, image)
@@ -45,7 +47,7 @@ export class LoopDisk {
     const device = execFileSync('losetup', ['--find', '--show', this.#image], { encoding: 'utf8' }).trim()
     try {
       this.device = fs.readFileSync(`/sys/block/${basename(device)}/dev`, 'utf8').trim()
-      run('mount', ...(this.fileSystem === 'xfs' ? ['-o', 'nouuid'] : []), device, this.#point)
+      run('mount', '-o', this.#mountOptions.join(','), device, this.#point)
     } finally {
       // Takes effect at the unmount.
       run('losetup', '--detach', device)

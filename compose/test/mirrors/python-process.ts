@@ -1,7 +1,8 @@
-/** Calls the functions of a Python program in this directory. The calls are synchronous, so that one can happen between any two file operations of the product. */
+/** Calls the functions of a Python program. The calls are synchronous, so that one can happen between any two file operations of the product. */
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import fs from 'node:fs'
+import { basename, resolve } from 'node:path'
 
 export class PythonProcess {
   readonly #program: string
@@ -9,10 +10,14 @@ export class PythonProcess {
   readonly #requests: number
   readonly #replies: number
 
-  /** @param program ends with a call of `serve` in `calls.py` @param directory gets two pipes @param wrapper the words before `python3` */
+  /**
+   * @param program relative to this directory, whose modules it can import. It ends with a call of `serve` in `calls.py`
+   * @param directory gets two pipes
+   * @param wrapper the words before `python3`
+   */
   constructor(program: string, args: readonly string[], directory: string, wrapper: readonly string[] = []) {
-    const requests = `${directory}/${program}.requests`
-    const replies = `${directory}/${program}.replies`
+    const requests = `${directory}/${basename(program)}.requests`
+    const replies = `${directory}/${basename(program)}.replies`
     // Without Python, opening the pipes would block.
     execFileSync('python3', ['-c', 'import os, sys\nfor path in sys.argv[1:]: os.mkfifo(path)', requests, replies])
     this.#program = program
@@ -20,12 +25,13 @@ export class PythonProcess {
       ...wrapper,
       'python3',
       '-B',
-      `${import.meta.dirname}/${program}`,
+      resolve(import.meta.dirname, program),
       ...args,
       requests,
       replies,
     ]
-    this.#child = spawn(command as string, words, { stdio: ['ignore', 'inherit', 'inherit'] })
+    const env = { ...process.env, PYTHONPATH: import.meta.dirname }
+    this.#child = spawn(command as string, words, { env, stdio: ['ignore', 'inherit', 'inherit'] })
     this.#requests = fs.openSync(requests, 'w')
     this.#replies = fs.openSync(replies, 'r')
   }

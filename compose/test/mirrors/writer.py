@@ -4,25 +4,17 @@ Follows no symbolic link, and opens no pipe and no device.
 
   writer.py SEED LARGE_SIZE REQUEST_PIPE REPLY_PIPE
 """
-import errno, hashlib, mmap, os, random, shutil, stat, struct, sys, time
+import errno, mmap, os, random, shutil, stat, struct, sys, time
 from calls import serve
+from listing import attributes_of, listing, walk
 
 dice = random.Random(int(sys.argv[1]))
 large_size = int(sys.argv[2])
 is_root = os.getuid() == 0
 names = [b'a', b'b', b'c', b'd', b'e', b'f', b'-rf', b'two words', b'line\n', b'caf\xe9', 'caf\u00e9'.encode(), b'...', b'"\\', b'0', b'n' * 255]
-# XFS repeats the ACLs in its own format.
-host_attributes = {'security.selinux', 'trusted.SGI_ACL_FILE', 'trusted.SGI_ACL_DEFAULT'}
 CLOCK_REALTIME_COARSE = 5
 tops = []
 mappings = []
-
-
-def walk(path):
-    yield path
-    if stat.S_ISDIR(os.lstat(path).st_mode):
-        for name in sorted(os.listdir(path)):
-            yield from walk(path + b'/' + name)
 
 
 def pick(is_wanted=lambda mode: True, with_tops=True):
@@ -32,7 +24,6 @@ def pick(is_wanted=lambda mode: True, with_tops=True):
 
 def any_file(): return pick(stat.S_ISREG)
 def any_entry(): return pick(with_tops=False)
-def attributes_of(path): return sorted(set(os.listxattr(path, follow_symlinks=False)) - host_attributes)
 def is_plain(mode): return stat.S_ISREG(mode) or stat.S_ISDIR(mode)
 def is_within(path, top): return (path + b'/').startswith(top + b'/')
 def any_size(): return dice.choice([0, 1, 4095, 4096, 4097, dice.randrange(20_000), dice.randrange(600_000)])
@@ -194,7 +185,7 @@ weights = {
 }
 
 
-def change(paths, count, only):
+def act(paths, count, only=''):
     tops[:] = map(os.fsencode, paths)
     done = []
     for action in [globals()[only]] * count if only else dice.choices(list(weights), list(weights.values()), k=count):
@@ -204,29 +195,15 @@ def change(paths, count, only):
             pass  # There is no suitable entry.
         except OSError as error:
             if error.errno != errno.EOPNOTSUPP: raise
+    return done
+
+
+def change(paths, count, only):
+    done = act(paths, count, only)
     # The test moves the product's clock, so the next change must not get the same ctime.
     end = time.time()
     while time.clock_gettime(CLOCK_REALTIME_COARSE) <= end: time.sleep(0.001)
     return done
 
 
-def listing(path, counts_links):
-    """With `counts_links`, a name outside of the path is a difference."""
-    top = os.fsencode(path)
-    entries = [(each, os.lstat(each)) for each in walk(top)]
-    names_by_inode = {}
-    for each, stats in entries: names_by_inode.setdefault(stats.st_ino, []).append(each[len(top):])
-    lines = []
-    for each, stats in entries:
-        same = names_by_inode[stats.st_ino]
-        content = stats.st_rdev
-        if stat.S_ISLNK(stats.st_mode): content = os.readlink(each)
-        if stat.S_ISREG(stats.st_mode):
-            with open(each, 'rb') as file: content = f'{stats.st_size} {hashlib.sha1(file.read()).hexdigest()}'
-        attributes = {name: os.getxattr(each, name, follow_symlinks=False).hex() for name in attributes_of(each)}
-        links = stats.st_nlink if counts_links and not stat.S_ISDIR(stats.st_mode) else len(same)
-        lines.append(f'{each[len(top):]} {stat.filemode(stats.st_mode)} {stats.st_uid}:{stats.st_gid} {stats.st_mtime_ns} {content} {attributes} {links} of {same[0]}')
-    return lines
-
-
-serve(change, listing)
+if __name__ == '__main__': serve(change, listing)
