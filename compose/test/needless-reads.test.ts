@@ -39,7 +39,6 @@ for (const fileSystem of fileSystems)
       base = fs.mkdtempSync('/var/tmp/needless-reads-')
       fs.mkdirSync(`${base}/owner`)
       disk = new LoopDisk(`${base}/image`, `${base}/owner`, fileSystem)
-      fs.symlinkSync('/proc', `${base}/owner/proc`)
       pair = new MirrorPair(base, ['/srv/data'])
       table = `${pair.owner.root}/srv/data/table`
       fs.mkdirSync(`${pair.owner.root}/srv/data`)
@@ -118,6 +117,14 @@ for (const fileSystem of fileSystems)
         it('take only the changed parts of a cached file from the disk', async () => {
           writeAt(10e6)
           assertBelow(await bytesRead('read_bytes', round), tableSize / 8)
+          assertSame(table, mirrored())
+        })
+
+        it('do not rely on the page cache of a file that may have direct writes', async () => {
+          // The owner cannot examine the descriptors of this container.
+          pair.containerPid = 1
+          writeAt(10e6)
+          assert.ok((await bytesRead('read_bytes', round)) >= tableSize)
           assertSame(table, mirrored())
         })
 

@@ -23,7 +23,7 @@ export async function reservedRanges(file: number, range: ByteRange, signal?: Ab
 
 /** The ranges in which two flushed files use the same blocks of the disk, in ascending order. No two ranges touch. */
 export async function sharedRanges(one: number, other: number, size: number): Promise<ByteRange[]> {
-  const isPlain = ({ flags }: Extent): boolean => (flags & ~(flag.last | flag.shared)) === 0
+  const isPlain = ({ flags }: Extent): boolean => (flags & ~(flag.last | flag.shared | flag.unwritten)) === 0
   const first = (await extentsOf(one, [0, size])).filter(isPlain).values()
   const second = (await extentsOf(other, [0, size])).filter(isPlain).values()
   const ranges: ByteRange[] = []
@@ -33,7 +33,8 @@ export async function sharedRanges(one: number, other: number, size: number): Pr
     const start = Math.max(left.start, right.start)
     const end = Math.min(left.end, right.end)
     const last = ranges.at(-1)
-    if (start < end && left.shift === right.shift) {
+    const isSame = left.shift === right.shift && (left.flags & flag.unwritten) === (right.flags & flag.unwritten)
+    if (start < end && isSame) {
       if (last?.[1] === start) last[1] = end
       else ranges.push([start, end])
     }
