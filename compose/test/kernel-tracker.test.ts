@@ -129,7 +129,10 @@ describe("the kernel's tracker", () => {
       it(`refuses a rule without the part ${part}`, async () => {
         const file = newDisk()
         const rule = Object.fromEntries(Object.entries(completeRule).filter(([name]) => name !== part))
-        assert.match(await obstacleOf(file, newTracker({ rule })), /self-test has failed: the kernel does not report \w/)
+        assert.match(
+          await obstacleOf(file, newTracker({ rule })),
+          /self-test has failed: the kernel does not report \w/,
+        )
         assert.deepEqual(fs.readdirSync(dirname(dirname(file))).sort(), ['data', 'lost+found'])
       })
 

@@ -19,8 +19,8 @@ interface WatchedDisk extends TrackedDisk {
   isProbed: boolean
 }
 
-/** The smallest buffer takes the events of a fast writer for about this long. */
-const idleInterval = 100
+/** The time in which 400,000 events a second fill a kilobyte of a buffer. */
+const idleIntervalPerKilobyte = 0.06
 const busyInterval = 20
 const idlePagesMax = 8
 
@@ -151,7 +151,7 @@ export class EventFeed {
   #drain(): void {
     clearTimeout(this.#timer)
     if (this.#disks.length === 0) return
-    let interval = idleInterval
+    let interval = idleIntervalPerKilobyte * this.#instance.kilobytes
     try {
       for (const { events, watches } of this.#disks)
         events.keepsAllDirtyFolios = watches.values().some((watch) => watch.isEveryFileMapped)

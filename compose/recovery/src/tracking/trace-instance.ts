@@ -34,6 +34,8 @@ const lengthBits = 0xfffff
 export class TraceInstance {
   /** The size of a page of memory. */
   readonly pageSize: number
+  /** The size of each CPU's buffer. */
+  readonly kilobytes: number
   readonly #path: string
   readonly #page: DataView
   readonly #lengthOffset: number
@@ -67,6 +69,7 @@ export class TraceInstance {
     const header = fs.readFileSync(`${path}/events/header_page`, 'latin1')
     const data = fieldOf(header, 'data')
     this.#path = path
+    this.kilobytes = kilobytes
     this.pageSize = data.offset + data.size
     this.#page = new DataView(new ArrayBuffer(this.pageSize))
     this.#lengthOffset = fieldOf(header, 'commit').offset
