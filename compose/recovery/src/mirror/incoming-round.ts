@@ -4,6 +4,7 @@
  */
 import { randomBytes } from 'node:crypto'
 import { allEnded, flushFileSystem } from '../system/programs.ts'
+import { isTurnOver, nextTurn } from '../system/turns.ts'
 import { passSize } from '../trees/pass-writer.ts'
 import { ArrivingPass } from './arriving-pass.ts'
 import type { MirrorCopy } from './mirror-copy.ts'
@@ -59,6 +60,7 @@ export class IncomingRound {
     arriving.open(copy.arrivingPassOf(this.id, number))
     await source((bytes) => arriving.add(bytes))
     this.bytes += arriving.size
+    if (isTurnOver()) await nextTurn()
     if (this.hasJournal) await this.#store(copy, number)
     else await this.#apply(copy, number)
     this.#passes = number
