@@ -14,7 +14,7 @@ describe('a tracked mirror of a container that keeps writing', () => {
     runTrackingHistory(1, { rounds: completeRounds, hasDirectWrites: true }))
 
   it('repairs and reports a miss that has passed the self-test, and ends the tracking', async () => {
-    const cachedWrite = { ...completeRule.cachedWrite, condition: '(pos < 8000000 || pos > 16000000)' }
+    const cachedWrite = { ...completeRule.cachedWrite, condition: '(pos < 5000000 || pos > 8000000)' }
     const opening = { operations: ['write_archive'] } as const
     const settings = { rounds: 1, hasDirectWrites: false, rule: { ...completeRule, cachedWrite }, opening }
     const failure = await runTrackingHistory(1, settings).catch((error: Error) => error)

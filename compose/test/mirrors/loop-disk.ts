@@ -25,7 +25,14 @@ export class LoopDisk {
   readonly #mountOptions: string[]
 
   /** @param options further options of `mkfs` */
-  constructor(image: string, point: string, fileSystem: FileSystem, blockSize = 4096, options: readonly string[] = [], mountOptions: readonly string[] = []) {
+  constructor(
+    image: string,
+    point: string,
+    fileSystem: FileSystem,
+    blockSize = 4096,
+    options: readonly string[] = [],
+    mountOptions: readonly string[] = [],
+  ) {
     this.#image = image
     this.#point = point
     this.#mountOptions = [fileSystem === 'xfs' ? 'nouuid' : 'defaults', ...mountOptions]

@@ -17,14 +17,14 @@ RWF_DONTCACHE = 0x80
 EXT4_IOC_MOVE_EXT = 0xc028660f
 block = 4096
 length_max = 24 * block
-table_size = 1024 * block
+table_size = 512 * block
 dice = writer.dice
 disk = sys.argv[3]
 queue = QueuedWrites(sys.argv[4])
 libc.mmap.restype = ctypes.c_void_p
 libc.mmap.argtypes = [ctypes.c_void_p, ctypes.c_size_t, ctypes.c_int, ctypes.c_int, ctypes.c_int, ctypes.c_long]
 libc.fallocate.argtypes = [ctypes.c_int, ctypes.c_int, ctypes.c_long, ctypes.c_long]
-noise = mmap.mmap(-1, 2 * table_size)
+noise = mmap.mmap(-1, 3 * table_size)
 noise.write(dice.randbytes(len(noise)))
 noise_address = ctypes.addressof(ctypes.c_char.from_buffer(noise))
 
@@ -132,7 +132,7 @@ def burst():
     """Too much for a brief pause."""
     global next_burst
     if time.monotonic() < next_burst: return write_archive()
-    os.pwrite(archive.idle().cached, content(dice.randrange(3_100_000, 4_000_000)), dice.randrange(3 * table_size))
+    os.pwrite(archive.idle().cached, content(dice.randrange(3_100_000, 4_000_000)), dice.randrange(2 * table_size))
     next_burst = time.monotonic() + 0.1
 
 
@@ -331,7 +331,8 @@ def link_table():
 
 def change_files(): writer.act(trees, 1)
 def rename_files(): writer.act(trees, 1, dice.choice(['rename', 'swap', 'link', 'create_directory', 'create_file', 'write']))
-def change_metadata(): writer.act(trees, 1, dice.choice(['set_mode', 'set_owner', 'set_time', 'set_attribute', 'remove_attribute', 'set_acl']))
+def change_metadata(): writer.act(trees, 1, dice.choice(['set_mode', 'set_owner', 'set_time']))
+def change_attributes(): writer.act(trees, 1, dice.choice(['set_attribute', 'remove_attribute', 'set_acl']))
 
 
 writer.act(trees, 50)

@@ -36,6 +36,7 @@ export const cachedOperations = [
   'change_files',
   'rename_files',
   'change_metadata',
+  'change_attributes',
 ] as const
 export const directOperations = [
   'write_directly',

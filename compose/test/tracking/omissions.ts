@@ -27,7 +27,7 @@ export const ruleOmissions: Record<NeededPart, Opening> = {
   punchedHole: { operations: ['punch'] },
   zeroedRange: { operations: ['zero'] },
   metadata: { operations: ['rename_files', 'move_table'] },
-  attributes: { operations: ['change_metadata'] },
+  attributes: { operations: ['change_attributes'] },
 }
 
 export function ruleWithout(name: string): Rule {
@@ -52,11 +52,12 @@ export const readerBugs: Record<string, ReaderBug> = {
     replace: '',
     opening: { operations: ['store_twice'] },
   },
-  'the former last block is not read': {
-    file: copier,
-    find: 'blocks.add(Math.max(0, end - 1), end)',
-    replace: '',
-    opening: { operations: ['grow', 'allocate', 'append'] },
+  // The reader's former last block only repeats this part. A file that grows keeps the checksum of that block, which is padded with zeros.
+  'the block before a removed extent is not read': {
+    file: 'recovery/src/tracking/rule.ts',
+    find: 'Math.max(0, first - 1)',
+    replace: 'first',
+    opening: { operations: ['truncate'] },
   },
   'late events wait for the next round': {
     file: copier,

@@ -55,14 +55,25 @@ const faults = [
   'standby is full',
   'container restarts',
 ] as const satisfies Fault[]
-const occasions = [...faults, 'overflow', 'slow disk', 'backup', 'backup', 'late write', 'calm', 'calm', 'calm'] as const
+const occasions = [
+  ...faults,
+  'overflow',
+  'slow disk',
+  'backup',
+  'backup',
+  'late write',
+  'calm',
+  'calm',
+  'calm',
+] as const
 type Occasion = (typeof occasions)[number]
 
 export const completeRounds = occasions.length
 const operationsPerRound = 3
+const lateSize = 1e6
 const slowWritesPerSecond = 100
-/** Of the 42 MB of tables. */
-const cheapRoundBytesMax = 4e6
+/** Of the 22 MB of tables. */
+const cheapRoundBytesMax = 2e6
 
 export const runTrackingHistory = (seed: number, settings: TrackingSettings): Promise<void> =>
   runHistory(seed, (base) => new TrackingHistory(base, seed, settings))
@@ -120,12 +131,14 @@ class TrackingHistory implements History {
 
   #createSite(): void {
     const kind: DiskKind = { folios: this.#seed % 3 === 0 ? 'large' : 'small', delaysAllocation: this.#seed % 4 !== 2 }
-    this.#note(`the disk has ${kind.folios} folios, and ${kind.delaysAllocation ? 'delays' : 'does not delay'} allocation`)
+    this.#note(
+      `the disk has ${kind.folios} folios, and ${kind.delaysAllocation ? 'delays' : 'does not delay'} allocation`,
+    )
     const { rule, skipsSelfTest } = this.#settings
     this.#site = new TrackedSite(this.#base, this.#seed, kind, { rule, skipsSelfTest }, this.#parts)
     const { pair, moments } = this.#site
     this.#faults = new MirrorFaults(pair, this.#random, this.events)
-    fs.writeFileSync(this.#latePath, randomBytes(65_536))
+    fs.writeFileSync(this.#latePath, randomBytes(lateSize))
     pair.onPause = () => {
       if (!this.#isHalted) pair.time++
     }
@@ -135,7 +148,7 @@ class TrackingHistory implements History {
   }
 
   async #play(occasion: Occasion): Promise<void> {
-    if (occasion === 'overflow') return this.#overflow()
+    if (occasion === 'overflow' && this.#mustTrack) return this.#overflow()
     if (occasion === 'slow disk') return this.#slowDown()
     if (occasion === 'backup') await this.#backUp()
     if (occasion === 'late write') this.#writeLateInEachFreeze()
@@ -168,7 +181,6 @@ class TrackingHistory implements History {
         writer.flood(3000)
       })
     const { losses } = tracker
-    if (!this.#mustTrack) return
     loseEvents()
     await this.#round('no fault')
     await this.#checkMirror()
@@ -207,7 +219,9 @@ class TrackingHistory implements History {
     tracker.afterTake = (watch) => {
       if (!pair.isFrozen || this.#isHalted || !this.#mustTrack || freezes.get(watch) === pair.pauses) return
       freezes.set(watch, pair.pauses)
-      fs.writeFileSync(this.#latePath, randomBytes(8), { flag: 'r+' })
+      const file = fs.openSync(this.#latePath, 'r+')
+      fs.writeSync(file, randomBytes(8), 0, 8, this.#random.between(0, lateSize - 8))
+      fs.closeSync(file)
     }
   }
 
@@ -254,6 +268,7 @@ class TrackingHistory implements History {
     const outcome = await this.#faults.round(fault, 'fast', services, () => pair.round(request))
     pair.owner.process.onOperation = () => {}
     const { confirmed, method } = outcome
+    this.#settings.report?.(this.events.at(-1) ?? '')
     if (confirmed === undefined) return outcome
     this.#confirmedAt = pair.answeredAt - confirmed.age
     assert.ok(this.#confirmedAt >= start, 'the round is older than its start')
@@ -308,7 +323,9 @@ class TrackingHistory implements History {
     this.#halt()
     await pair.standBy()
     const isRepaired = this.#differencesFrom(pair.time).length === 0
-    return isRepaired && outcome.problem?.kind === 'repaired' && tracker.isDistrusted ? 'repaired and reported' : 'unnoticed'
+    return isRepaired && outcome.problem?.kind === 'repaired' && tracker.isDistrusted
+      ? 'repaired and reported'
+      : 'unnoticed'
   }
 
   #begin(operations: readonly Operation[], rest = this.#random.pick([1, 5, 5, 20]) as Millis): void {
