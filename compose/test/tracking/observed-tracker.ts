@@ -2,11 +2,12 @@
 import { execFileSync } from 'node:child_process'
 import fs from 'node:fs'
 import type { Place } from 'rollcall-recovery/moves/survey'
-import { KernelTracker, type TrackerOptions } from 'rollcall-recovery/tracking/kernel-tracker'
+import { KernelTracker } from 'rollcall-recovery/tracking/kernel-tracker'
 import type { Tracker, Watch } from 'rollcall-recovery/tracking/watch'
 import type { MirrorHost } from '../mirrors/mirror-pair.ts'
 import { outsideOfProcesses } from '../mirrors/watched-process.ts'
 
+type TrackerOptions = ConstructorParameters<typeof KernelTracker>[0]
 export type RuleChanges = Pick<TrackerOptions, 'rule' | 'skipsSelfTest'>
 
 const smallBufferKilobytes = 16

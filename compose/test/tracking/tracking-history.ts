@@ -134,8 +134,7 @@ class TrackingHistory implements History {
     this.#note(
       `the disk has ${kind.folios} folios, and ${kind.delaysAllocation ? 'delays' : 'does not delay'} allocation`,
     )
-    const { rule, skipsSelfTest } = this.#settings
-    this.#site = new TrackedSite(this.#base, this.#seed, kind, { rule, skipsSelfTest }, this.#parts)
+    this.#site = new TrackedSite(this.#base, this.#seed, kind, this.#settings, this.#parts)
     const { pair, moments } = this.#site
     this.#faults = new MirrorFaults(pair, this.#random, this.events)
     fs.writeFileSync(this.#latePath, randomBytes(lateSize))
