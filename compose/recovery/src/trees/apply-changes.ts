@@ -27,7 +27,7 @@ interface ChangeTarget {
 /** The changes are invalid, or the copy is not what the changes assume. */
 export class ChangesDoNotFit extends Error {}
 
-const { O_WRONLY, O_NOFOLLOW } = fs.constants
+const { O_WRONLY, O_NOFOLLOW, O_CREAT, O_EXCL } = fs.constants
 const validPath = /^(\/(?!\.\.?(\/|$))[^/\0\u0100-\uffff]+)*$/
 const nanosecondsPerSecond = 1_000_000_000n
 
@@ -98,9 +98,11 @@ export class CopyWriter {
     await systemCalls(calls.splice(0))
     for (const [path, metadata] of this.#metadata) {
       if (isTurnOver()) await nextTurn()
-      const place = this.#placeWithType(path, metadata)
-      fs.lchownSync(place, metadata.uid, metadata.gid)
-      if (!isSymbolicLink(metadata)) fs.chmodSync(place, metadata.mode & 0o7777)
+      const { place, stats } = this.#entryWithType(path, metadata)
+      const hasOtherOwner = stats.uid !== metadata.uid || stats.gid !== metadata.gid
+      if (hasOtherOwner) fs.lchownSync(place, metadata.uid, metadata.gid)
+      if (!isSymbolicLink(metadata) && (hasOtherOwner || stats.mode !== metadata.mode))
+        fs.chmodSync(place, metadata.mode & 0o7777)
       const mtime = BigInt(metadata.mtime)
       const nanoseconds = ((mtime % nanosecondsPerSecond) + nanosecondsPerSecond) % nanosecondsPerSecond
       const seconds = (mtime - nanoseconds) / nanosecondsPerSecond
@@ -159,19 +161,25 @@ export class CopyWriter {
 
   async #put(path: string, metadata: Metadata, source: Source): Promise<void> {
     if (source === 'new') await this.#create(path, metadata)
-    else if (Number.isSafeInteger(source)) this.#link(Buffer.from(`${this.#target.scratch}/held/${source}`), path)
-    const place = this.#placeWithType(path, metadata)
+    else {
+      if (Number.isSafeInteger(source)) this.#link(Buffer.from(`${this.#target.scratch}/held/${source}`), path)
+      const { place } = this.#entryWithType(path, metadata)
+      if (isFile(metadata)) this.#open(path, place, metadata, O_NOFOLLOW)
+    }
     this.#metadata.set(path, metadata)
-    if (!isFile(metadata)) return
-    this.#file = { path, descriptor: fs.openSync(place, O_WRONLY | O_NOFOLLOW), size: metadata.size, unflushedBytes: 0 }
-    fs.ftruncateSync(this.#file.descriptor, metadata.size)
   }
 
+  #open(path: string, place: Buffer, { size }: Metadata, flags: number): void {
+    this.#file = { path, descriptor: fs.openSync(place, O_WRONLY | flags, 0o600), size, unflushedBytes: 0 }
+    fs.ftruncateSync(this.#file.descriptor, size)
+  }
+
+  /** Leaves a file open. */
   async #create(path: string, metadata: Metadata): Promise<void> {
     const place = this.#placeOf(path)
     this.#remove(path)
     if (isDirectory(metadata)) fs.mkdirSync(place, 0o700)
-    else if (isFile(metadata)) fs.writeFileSync(place, '', { flag: 'wx', mode: 0o600 })
+    else if (isFile(metadata)) this.#open(path, place, metadata, O_CREAT | O_EXCL)
     else if (isSymbolicLink(metadata)) fs.symlinkSync(toBuffer(metadata.detail), place)
     else await systemCalls([['node', place.toString('latin1'), metadata.mode, `${BigInt(metadata.detail)}`]])
   }
@@ -195,10 +203,10 @@ export class CopyWriter {
     }
   }
 
-  #placeWithType(path: string, metadata: Metadata): Buffer {
+  #entryWithType(path: string, metadata: Metadata): { place: Buffer; stats: fs.Stats } {
     const place = this.#placeOf(path)
     const stats = fs.lstatSync(place, { throwIfNoEntry: false })
-    if (stats && typeOf(stats) === typeOf(metadata)) return place
+    if (stats && typeOf(stats) === typeOf(metadata)) return { place, stats }
     throw new ChangesDoNotFit(`the copy of ${JSON.stringify(path)} is missing, or has another type`)
   }
 
