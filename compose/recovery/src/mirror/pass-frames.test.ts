@@ -45,9 +45,9 @@ describe('the frames of a pass', () => {
     assert.deepEqual(Buffer.concat(frames), Buffer.concat([rows(5000), rows(100)]))
   })
 
-  it('do not make a fast link wait for the compression of a full pass', async () => {
+  it('begin plain instead of making an idle link wait for the compression of a full pass', async () => {
     const bytes = await sent(new OutgoingPass([rows(passSize)], { offset: 0, compresses: true }))
-    assert.ok(bytes.length > passSize, `only ${bytes.length} bytes have travelled`)
+    assert.equal(await channelOf(bytes).receive(), frameSizeMax)
   })
 
   describe('are refused', () => {

@@ -5,6 +5,7 @@
 import { promisify } from 'node:util'
 import zlib from 'node:zlib'
 import type { Channel } from 'rollcall-core/protocol/channel'
+import { isTurnOver, nextTurn } from '../system/turns.ts'
 import { passSize } from '../trees/pass-writer.ts'
 
 type FrameHeader = number | { compressedSize: number; size: number }
@@ -49,6 +50,7 @@ export class OutgoingPass {
     await this.#awaitedCompression
     for (const { chunks, size, compressed } of this.#frames) {
       this.#next++
+      if (isTurnOver()) await nextTurn()
       const header: FrameHeader = compressed ? { compressedSize: compressed.length, size } : size
       await channel.sendWith(header, compressed ? [compressed] : chunks)
     }
@@ -59,6 +61,7 @@ export class OutgoingPass {
     const input = Buffer.allocUnsafe(this.#frames[0]?.size ?? 0)
     for (let at = this.#frames.length - 1; at >= this.#next; at--) {
       const frame = this.#frames[at] as Frame
+      if (isTurnOver()) await nextTurn()
       let length = 0
       for (const chunk of frame.chunks) length += chunk.copy(input, length)
       const options = { params: { [ZSTD_c_compressionLevel]: 1 }, chunkSize: Z_MIN_CHUNK + (length >> 2) }
@@ -72,8 +75,10 @@ export class OutgoingPass {
 /** Consumes the frames of one pass. @param take gets the plain bytes as they arrive */
 export async function receivePass(channel: Channel, take: (bytes: Buffer) => void): Promise<void> {
   for (let header = await channel.receive<FrameHeader | null>(); header !== null; header = await channel.receive()) {
-    if (typeof header === 'number') for await (const chunk of channel.bytes(header)) take(chunk)
-    else take(await readCompressed(channel, header))
+    for await (const bytes of typeof header === 'number' ? channel.bytes(header) : [readCompressed(channel, header)]) {
+      if (isTurnOver()) await nextTurn()
+      take(bytes)
+    }
   }
 }
 
