@@ -2,7 +2,7 @@
 import { systemCalls } from './system-calls.ts'
 import { pathOfDescriptor } from './walk.ts'
 
-export type ByteRange = [start: number, end: number]
+type ByteRange = [start: number, end: number]
 
 interface Extent {
   start: number
