@@ -48,7 +48,8 @@ fetch_kernel() {
 # Under emulation, Node would take minutes to strip the types. The bundle lies where its modules expect the files of Python and Perl.
 tests=$folder/tests
 mkdir -p "$tests"/{mirrors,tracking,usr/bin}
-node_modules/.bin/esbuild test/soak/tracking.ts --bundle --platform=node --format=esm --log-level=warning --outfile="$tests/mirrors/tracking.mjs"
+node_modules/.bin/esbuild test/soak/{tracking,tracking-kernels/self-test}.ts --bundle --platform=node --format=esm --log-level=warning \
+  --entry-names='[name]' --out-extension:.js=.mjs --outdir="$tests/mirrors"
 cp compose/test/mirrors/*.py compose/core/src/perl/*.pl "$tests/mirrors"
 cp compose/test/tracking/*.py "$tests/tracking"
 install "$(node --print process.execPath)" "$tests/usr/bin/node"

@@ -10,6 +10,7 @@ mkdir -p /proc /sys /dev /run /var/tmp
 mount -t proc proc /proc
 mount -t sysfs sysfs /sys
 mount -t devtmpfs devtmpfs /dev
+mount -t tracefs tracefs /sys/kernel/tracing
 mount -t cgroup2 cgroup2 /sys/fs/cgroup
 trap 'echo o >/proc/sysrq-trigger; sleep 60' EXIT
 echo "Linux $(uname -r)"
@@ -20,6 +21,7 @@ truncate --size=2G /disk
 mkfs.ext4 -q /disk
 mount -o loop /disk /var/tmp
 
+node /mirrors/self-test.mjs
 # Without the event for the end of a direct write, only the first history stays tracked.
 node /mirrors/tracking.mjs --verbose --rounds "$1" --seeds 1 --no-direct-writes
 node /mirrors/tracking.mjs --verbose --rounds "$1" --seeds 2
