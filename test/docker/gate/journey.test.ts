@@ -81,6 +81,15 @@ describe('the journey of a site on three hosts', () => {
     })
   })
 
+  it('lets the kernel name the changed blocks of its data on ext4', async () => {
+    const fileSystem = hosts.type('host1', `findmnt -nfo FSTYPE -T ${hosts.disk('host1')}`)
+    await until('the owner has published its method', () => {
+      const method = site.ownership().mirror?.method
+      assert.equal(method?.kind, fileSystem === 'ext4' ? 'tracking' : 'reading', JSON.stringify(method))
+      return true
+    })
+  })
+
   it('fails no request during an update', async () => {
     site.write('.env', 'VERSION=2\n')
     const { failed, lostWrites } = await underVisitors(() => site.compose('up -d'))
