@@ -3,7 +3,7 @@
 #
 #   fill-sqlite.sh ROWS
 set -eu
-node --eval 'new sqlite.DatabaseSync("/tmp/shop.db").exec(fs.readFileSync(0, "utf8"))' <<END
+node --eval 'new (require("node:sqlite").DatabaseSync)("/tmp/shop.db").exec(fs.readFileSync(0, "utf8"))' <<END
 PRAGMA journal_mode = off;
 PRAGMA synchronous = off;
 CREATE TABLE uploads (name integer PRIMARY KEY);
