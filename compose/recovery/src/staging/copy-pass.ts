@@ -120,7 +120,7 @@ export class CopyPass {
   #suspectNamesIn(found: FoundEntry, scope: PassScope, readNames: () => string[]): string[] {
     const selected = [...(scope.selection.get(found.path) ?? [])]
     const surplus = scope.suspectOf(found) ? this.#namesInCopy(found.path) : undefined
-    const added = surplus ? [...new Set(readNames())].filter((name) => !surplus.delete(name)) : []
+    const added = surplus ? readNames().filter((name) => !surplus.delete(name)) : []
     this.#parent.surplus = new Set([...(surplus ?? []), ...selected])
     return [...added, ...selected]
   }
