@@ -17,7 +17,8 @@ interface WorkerProcess {
 
 /** @param args make this program call `serveWorker` */
 export function startWorker(args: readonly string[]): WorkerProcess {
-  const child = fork(process.argv[1] as string, args)
+  // A heap that is optimized for size is collected in full after every 10 MB of buffers, which triples the cost of copying.
+  const child = fork(process.argv[1] as string, args, { execArgv: [...process.execArgv, '--no-optimize-for-size'] })
   const pending = new Map<number, (reply: Reply) => void>()
   let lastId = 0
   child.on('message', ([id, reply]: [number, Reply]) => {
