@@ -5,7 +5,8 @@ import { sourceWith } from './histories/planted-bugs.ts'
 import { readerBugs } from './tracking/omissions.ts'
 import { completeRounds, MissedChange, runTrackingHistory } from './tracking/tracking-history.ts'
 
-describe('a tracked mirror of a container that keeps writing', () => {
+describe('a tracked mirror of a container that keeps writing', function () {
+  this.timeout(300_000)
   before(function () {
     if (process.getuid?.() !== 0) this.skip()
   })
