@@ -155,13 +155,28 @@ export function load({ file, size }: FileReading, position: number, buffer: Buff
   let length = 0
   try {
     for (let count = 1; count > 0 && length < wanted; length += count)
-      count = fs.readSync(file, buffer, length, padded - length, position + length)
+      count = readAt(file, buffer.subarray(length, padded), position + length)
   } catch (error) {
     // O_DIRECT cannot continue within a block, where the file has just ended.
     if ((error as NodeJS.ErrnoException).code !== 'EINVAL' || length % blockSize === 0) throw error
   }
   buffer.fill(0, Math.min(length, wanted), padded)
   return wanted
+}
+
+/** A direct read fails with EIO if a store through a mapping reaches one of its holes meanwhile. A real error also fails the cached read. */
+function readAt(file: number, buffer: Buffer, position: number): number {
+  try {
+    return fs.readSync(file, buffer, 0, buffer.length, position)
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'EIO') throw error
+    const cached = fs.openSync(pathOfDescriptor(file), fs.constants.O_RDONLY | fs.constants.O_NONBLOCK)
+    try {
+      return fs.readSync(cached, buffer, 0, buffer.length, position)
+    } finally {
+      fs.closeSync(cached)
+    }
+  }
 }
 
 /** Copies the bytes, because another reading may use the buffers as soon as the caller waits. */
