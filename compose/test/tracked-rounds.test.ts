@@ -153,11 +153,17 @@ describe('a tracked round', () => {
     assert.equal(work.readInPause, 0)
   })
 
-  it('reads the changed files in the pause if the losses go on', async () => {
+  it('does without tracking for some minutes if the losses go on', async () => {
     tracker.onTake = () => tracker.loseEvents()
     pair.onPause = (phase) => phase === 'begins' && writeSilently(7)
-    await goodRound()
+    const { method } = await goodRound()
+    assert.match(method?.kind === 'reading' ? method.reason : '', /lost/)
     assert.equal(work.readInPause, tableBlocks * block)
+    tracker.onTake = () => {}
+    pair.onPause = () => {}
+    assert.equal((await goodRound()).method?.kind, 'reading')
+    pair.time += 600_000
+    assert.equal((await goodRound()).method?.kind, 'tracking')
   })
 
   it('includes a write that a frozen process had queued', async () => {
@@ -264,6 +270,13 @@ describe('a tracked round', () => {
       writeSilently(4)
       assert.equal((await compareAll()).problem?.kind, 'repaired')
       assertEqualCopy()
+    })
+
+    it('takes a new ctime alone for no miss', async () => {
+      Date.now = () => now() + 10_000
+      await compareAll()
+      fs.chmodSync(table, fs.statSync(table).mode)
+      assert.equal((await compareAll()).problem, undefined)
     })
 
     it('keeps its budget between scheduled rounds, and still finds a miss', async () => {

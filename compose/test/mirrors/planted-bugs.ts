@@ -70,8 +70,8 @@ export const mirrorBugs: Record<string, PlantedBug> = {
   },
   'a pause counts although a container has restarted': {
     file: 'recovery/src/mirror/round.ts',
-    find: 'wasQuiet && ',
-    replace: '',
+    find: 'return wasQuiet ? ',
+    replace: 'return true ? ',
   },
   'the record precedes the flush of the journal': {
     file: 'recovery/src/mirror/mirror-copy.ts',

@@ -41,7 +41,6 @@ interface RoundSettings extends Transfer {
 
 interface PauseRules {
   mayPostpone: boolean
-  mayPostponeFullReading: boolean
   /** Any other pause looks for its writers first, and waits for their health checks. */
   mayBeBrief: boolean
 }
@@ -54,8 +53,6 @@ const shortPass: Millis = 2000
 const attemptsMax = 3
 /** Each pass between two freezes is shorter than the pass before, unless the services write as fast as the round reads. */
 const postponementsMax = 5
-/** If events keep getting lost, the pause reads the changed files in full. */
-const fullReadingsMax = 2
 /** A busy file that has grown by more is read before the pause too. */
 const postponedGrowthMax = 32e6
 
@@ -168,20 +165,14 @@ export class Round {
 
   async #copyInPause(): Promise<Millis> {
     let postponements = 0
-    let fullReadings = 0
     for (let disturbances = 0; disturbances < attemptsMax;) {
       const outcome = await this.#pause({
         mayPostpone: postponements < postponementsMax,
-        mayPostponeFullReading: fullReadings < fullReadingsMax,
         mayBeBrief: disturbances < attemptsMax - 1,
       })
       if (typeof outcome === 'object') return outcome.moment
       if (outcome === 'disturbed') disturbances++
-      else if (!this.#needsFullReading) postponements++
-      else {
-        fullReadings++
-        postponements = 0
-      }
+      else postponements = this.#needsFullReading ? 0 : postponements + 1
       if (outcome === 'postponed') await this.#passTracked()
       for (const [copier, { part }] of this.#tracked) if (part.obstacle !== '') await this.#stopTracking(copier)
     }
@@ -198,7 +189,7 @@ export class Round {
     await this.#passLive(copier, await this.#scan(copier, this.#settings.connection.signal), true)
   }
 
-  async #pause({ mayPostpone, mayPostponeFullReading, mayBeBrief }: PauseRules): Promise<PauseOutcome> {
+  async #pause({ mayPostpone, mayBeBrief }: PauseRules): Promise<PauseOutcome> {
     const { baseline, connection, whileQuiet } = this.#settings
     const frozen = this.#frozen
     const items = frozen.map(({ original }) => original.item)
@@ -210,8 +201,7 @@ export class Round {
       const signal = AbortSignal.any([connection.signal, ...(limit ? [limit] : [])])
       const moment = this.#context.clock()
       for (const each of tracked) each.collect()
-      const mayWait = this.#needsFullReading ? mayPostponeFullReading : mayPostpone
-      if (mayWait && !(await this.#hasBriefWork(signal))) outcome = 'postponed'
+      if (this.#needsFullReading || (mayPostpone && !(await this.#hasBriefWork(signal)))) outcome = 'postponed'
       else outcome = (await this.#spool(frozen, limit && allClones, signal)) ? { moment } : 'disturbed'
     }
     let wasQuiet = false

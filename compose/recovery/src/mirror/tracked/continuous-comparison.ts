@@ -4,6 +4,8 @@
  * settled stamp, so that later sweeps need not read it. `mirror-check.ts` covers the settled files, and the standby's disk.
  */
 import fs from 'node:fs'
+import { setTimeout as pause } from 'node:timers/promises'
+import type { Millis } from 'registry/model'
 import { parentOf, toBytes } from 'rollcall-core/files/byte-paths'
 import type { BlockRange } from '../../trees/block-ranges.ts'
 import { blockSize, blocksPerRegion, readRegions, regionSize, regionsToRead } from '../../trees/block-sums.ts'
@@ -44,6 +46,8 @@ export type Steps<Result = void> = AsyncGenerator<number, Result>
 const entriesPerStep = 100
 const regionsPerStep = 8
 const workPerEntry = 16e3
+/** A flush can take many seconds, and the next round must not wait for it. */
+const settlingPatience: Millis = 150
 
 export class Sweep {
   readonly #settings: SweepSettings
@@ -63,11 +67,12 @@ export class Sweep {
   async *#compare(paths: readonly string[]): Steps {
     const { top, writers } = this.#settings
     const unsettled = await this.#examine(paths)
-    const isSettled = await settleListed(top, unsettled, writers)
-    for (const listed of unsettled) if (!isFile(listed) && isSettled(listed)) this.#stamp(listed)
+    const settling = settleListed(top, unsettled, writers)
+    while (!(await Promise.race([settling, pause(settlingPatience, undefined, { ref: false })]))) yield Infinity
+    const isSettled = await settling
     yield paths.length * workPerEntry
-    for (const listed of unsettled.filter(isFile)) {
-      const isEqual = yield* this.#compareContent(listed)
+    for (const listed of unsettled) {
+      const isEqual = !isFile(listed) || (yield* this.#compareContent(listed))
       if (isEqual && isSettled(listed) && this.#hasStamp(listed)) this.#stamp(listed)
     }
   }
@@ -82,10 +87,11 @@ export class Sweep {
       const entry = missing.has(found.path) ? tree.get(found.path) : undefined
       if (!entry || !isOriginalOf(entry, listed)) return
       missing.delete(found.path)
-      if (entry.stamp === '') unsettled.push(listed)
       if (entry.stamp === listed.stamp) return
-      const hasOtherNames = isDirectory(listed) && readNames().some((name) => this.#isUnknown(found.path, name))
-      if (entry.stamp !== '' || hasOtherNames) this.#doubt(found.path)
+      // Another stamp alone is no miss, because `chattr` changes the ctime without an event.
+      if (entry.stamp !== '') tree.update(found.path, { stamp: '' })
+      unsettled.push(listed)
+      if (isDirectory(listed) && readNames().some((name) => this.#isUnknown(found.path, name))) this.#doubt(found.path)
     })
     for (const path of missing) this.#doubt(path, { ancestors: this.#ancestorsOf(path) })
     for (const [at, attributes] of (await readAttributes(top, unsettled)).entries()) {

@@ -96,18 +96,14 @@ export class TrackedCopier {
     return work
   }
 
-  /** Call while frozen. @returns false if the pause has to be repeated */
+  /** Call while frozen, and never for a full reading. @returns false if the pause has to be repeated */
   async spool(signal: AbortSignal): Promise<boolean> {
     const { copier, part } = this
-    const readsAll = part.extent === 'content'
     for (let count = 1; count <= latePassesMax; count++) {
       const differences = this.#scanned ?? (await this.#scan(signal))
       this.#scanned = undefined
-      // The mappings are unknown, and no file is flushed.
-      if (readsAll) part.lose()
       await this.#pass(() => copier.spool(differences, { tracking: this.#tracking, signal }))
       if (part.unexamined.size > 0) return false
-      if (readsAll) return true
       // The requests that a frozen process has queued go on.
       this.#collected.push(part.collect())
       if (part.extent !== 'suspects') return false

@@ -10,7 +10,11 @@ import type { CopyTree } from '../../trees/copy-tree.ts'
 import { Doubts } from './doubts.ts'
 
 /** What the next pass examines: only the suspects, also all names, or also the content of each file without a settled stamp. */
-export type PassExtent = 'suspects' | 'names' | 'content'
+type PassExtent = 'suspects' | 'names' | 'content'
+
+/** Each loss costs a full reading, so after this many losses without a round between them that had none, the fallback is cheaper. */
+const lossesMax = 4
+const lossBreak: Millis = 600_000
 
 export class TrackedPart {
   readonly watch: Watch
@@ -22,22 +26,26 @@ export class TrackedPart {
   /** The inodes of the files that were read only in part since the comparison has last begun. */
   readonly written = new Set<number>()
   readonly #isOwn: (inode: number) => boolean
-  #obstacle = ''
+  readonly #clock: () => Millis
+  #obstacle = { text: '', until: -Infinity }
+  #losses = { count: 0, isInRound: false }
 
   constructor(watch: Watch, tree: CopyTree, clock: () => Millis) {
     this.watch = watch
     this.log = new SuspectLog(watch)
     this.doubts = new Doubts(watch, this.log.due, clock)
+    this.#clock = clock
     this.#isOwn = (inode) => tree.hasInode(inode)
   }
 
   /** Why the rounds must read the changed files in full, or ''. */
   get obstacle(): string {
-    return this.#obstacle || this.watch.obstacle
+    return this.#obstacle.text || this.watch.obstacle
   }
 
+  /** Whether a new watch would meet the same obstacle. */
   get hasGivenUp(): boolean {
-    return this.#obstacle !== ''
+    return this.#clock() < this.#obstacle.until
   }
 
   /** Whether a pass has work that needs no further freeze. */
@@ -54,8 +62,12 @@ export class TrackedPart {
   collect(): Suspects | undefined {
     const collected = this.log.collect(this.#isOwn)
     this.doubts.judge(collected, this.unexamined)
-    if (collected === undefined) this.extent = 'content'
-    return collected
+    if (collected) return collected
+    this.extent = 'content'
+    this.#losses = { count: this.#losses.count + 1, isInRound: true }
+    if (this.#losses.count >= lossesMax && this.obstacle === '')
+      this.giveUp("the kernel's events keep getting lost, as with other programs that write much to the same disk", lossBreak)
+    return undefined
   }
 
   /** For a change that no event has named, such as a rollback of the tree. The next round reads all unsettled files. */
@@ -63,8 +75,8 @@ export class TrackedPart {
     this.log.putBack(undefined)
   }
 
-  giveUp(obstacle: string): void {
-    this.#obstacle = obstacle
+  giveUp(text: string, duration: Millis = Infinity): void {
+    this.#obstacle = { text, until: this.#clock() + duration }
     this.watch.close()
   }
 
@@ -75,6 +87,7 @@ export class TrackedPart {
 
   /** Call after a confirmed round. The next round does the remaining work before its first freeze, and so needs all events. */
   endRound(): void {
+    this.#losses = { count: this.#losses.isInRound ? this.#losses.count : 0, isInRound: false }
     if (!this.hasWork) this.log.rest(this.#isOwn)
   }
 }

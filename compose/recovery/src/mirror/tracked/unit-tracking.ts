@@ -47,6 +47,7 @@ export class UnitTracking {
   #comparedAt: Millis = -Infinity
   /** Whether the sweep of a complete comparison has ended. */
   #hasComparedAll = false
+  #isClosed = false
 
   constructor(context: RecoveryContext, seed: string, known: readonly KnownPart[]) {
     this.#context = context
@@ -108,6 +109,7 @@ export class UnitTracking {
   }
 
   close(): void {
+    this.#isClosed = true
     for (const { part } of this.#watched.values()) part.watch.close()
     this.#watched.clear()
   }
@@ -143,7 +145,6 @@ export class UnitTracking {
     const stats = fs.lstatSync(top, { bigint: true, throwIfNoEntry: false })
     const key = JSON.stringify([stats && inodeOf(stats), item.place.mountsBelow, mayPause])
     const present = this.#watched.get(position)
-    // A watch can end for a reason that passes, but the part's own obstacle would return.
     if (present?.key === key && (present.part.obstacle === '' || present.part.hasGivenUp)) return present.part
     this.#watched.delete(position)
     const watch =
@@ -157,6 +158,7 @@ export class UnitTracking {
       this.#obstacle ||= watch.obstacle
       return undefined
     }
+    if (this.#isClosed) watch.close()
     tree.indexInodes(mode === undefined)
     const part = new TrackedPart(watch, tree, clock)
     this.#watched.set(position, { key, part })
