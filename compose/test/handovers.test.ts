@@ -164,6 +164,20 @@ describe('a handover', function () {
       assert.equal(bench.stored, 'later later')
     })
 
+    it('ends the comparison when the host shuts down, and the shutdown waits for the handover', async () => {
+      const { process, worker } = bench.processes.get('host1')!
+      const sendRound = worker.sendRound.bind(worker)
+      const hasBegun = Promise.withResolvers<void>()
+      worker.sendRound = async (request) => {
+        if (request.comparesAll) hasBegun.resolve()
+        return { ...(await sendRound(request)), isComparing: rounds.length < 50 }
+      }
+      const shutdown = hasBegun.promise.then(() => process.failovers.handOver()).then(ownership)
+      const [atShutdown] = await bench.during(Promise.all([shutdown, process.failovers.handOverUnit(unit)]))
+      assert.equal(atShutdown.owner, 'host2')
+      assert.ok(rounds.length < 50)
+    })
+
     it('compares nothing beforehand at a shutdown', async () => {
       await bench.during(bench.processes.get('host1')!.process.failovers.handOver())
       assert.deepEqual([...new Set(rounds)], ['plain running', 'plain stopped'])

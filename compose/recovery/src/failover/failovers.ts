@@ -127,8 +127,9 @@ export class Failovers {
     const unit = this.#units.get(name)
     if (unit === undefined) throw new Error(`${this.#context.host} has no plan. Run "docker rollcall protect"`)
     const handover = await unit.prepareHandover(deadline)
-    // A second handover fails, and must not hide the first.
-    if (this.#handovers.has(name)) return handover.run()
+    const running = this.#handovers.get(name)
+    // A shutdown hurries the first handover. Any other second handover fails, and must not hide the first.
+    if (running) return deadline === Infinity ? handover.run() : running.finishBy(deadline)
     this.#handovers.set(name, handover)
     await handover.run().finally(() => this.#handovers.delete(name))
   }

@@ -26,10 +26,11 @@ export class Handover {
   readonly #owner: UnitOwner
   readonly #parts: FailoverParts
   readonly #clock: () => Millis
-  readonly #deadline: Millis
   readonly #epoch: number | undefined
   readonly #standby: string
+  #deadline: Millis
   #phase: Phase = 'preparing'
+  #work: Promise<void> | undefined
 
   /** Call after a read of the key. @param deadline nothing is stopped after this time */
   constructor(owner: UnitOwner, parts: FailoverParts, clock: () => Millis, deadline: Millis) {
@@ -57,11 +58,17 @@ export class Handover {
   /** Resolves when the standby is the owner. After a failure, the unit starts its containers again. */
   async run(): Promise<void> {
     const owner = this.#owner
-    const work = owner.rounds ? owner.rounds.whileHeld((send) => this.#copyAndSwap(send)) : this.#copyAndSwap(undefined)
-    if (this.#deadline === Infinity) return work
+    this.#work = owner.rounds ? owner.rounds.whileHeld((send) => this.#copyAndSwap(send)) : this.#copyAndSwap(undefined)
+    return this.#deadline === Infinity ? this.#work : this.finishBy(this.#deadline)
+  }
+
+  /** Call after `run`. Lowers the deadline, and ends like `run`. */
+  async finishBy(deadline: Millis): Promise<void> {
+    const work = this.#work
+    this.#deadline = Math.min(this.#deadline, deadline)
     // A round or a backup that outlasts the deadline continues, because the standby needs its data anyway.
     let hasEnded = false
-    const timeout = owner.until(() => {
+    const timeout = this.#owner.until(() => {
       if (hasEnded || this.#phase === 'stopped') return true
       this.#requireTime()
       return false
@@ -113,18 +120,18 @@ export class Handover {
     await this.#until(() => !this.#owner.peerState.isComparing)
     if (sendRound === undefined) return false
     // At a shutdown, the former owner compares its data afterwards.
-    let comparesAll = this.#deadline === Infinity
+    const mayCompare = (): boolean => this.#deadline === Infinity
     for (let count = 1, duration = Infinity; count <= roundsMax && duration > shortRound; count++) {
       this.#enter('sending rounds')
       const start = this.#clock()
+      const comparesAll = count === 1 && mayCompare()
       // The unit reports why a round has failed.
       let round = await sendRound({ isThorough: true, comparesAll }).catch(() => undefined)
-      while (comparesAll && round?.isComparing) {
+      while (comparesAll && mayCompare() && round?.isComparing) {
         this.#enter('comparing')
         round = await sendRound({ comparesAll }).catch(() => undefined)
       }
       if (round === undefined) return false
-      comparesAll = false
       duration = this.#clock() - start
     }
     return true
