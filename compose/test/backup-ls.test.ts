@@ -64,6 +64,16 @@ describe('backup ls', function () {
     assert.equal((await summary())['GROWTH PER DAY'], '4 MB')
   })
 
+  it('takes the growth from the real spacing of backups that are further apart than planned', async () => {
+    await bench.expect('compose up -d')
+    await backUp(1)
+    for (let count = 0; count < 3; count++) {
+      bench.time += 6 * hour
+      await backUp(1)
+    }
+    assert.equal((await summary())['GROWTH PER DAY'], '2 MB')
+  })
+
   it('marks the backup from before an update in a last column', async () => {
     await bench.expect('compose up -d')
     await backUp(0)

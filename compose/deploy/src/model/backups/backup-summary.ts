@@ -84,5 +84,9 @@ function sampleOf(
   const { addedBytes: bytes, interval, epoch, host } = snapshot
   if (bytes === undefined || !interval || previous?.epoch !== epoch || previous.host !== host) return undefined
   const at = arrivalOf(snapshot)
-  return { at, bytes, interval, duration: Math.min(interval, at - arrivalOf(previous)) }
+  const gap = at - arrivalOf(previous)
+  // A stretched interval is longer than planned, up to a day. The counters tell how many backups the gap has had at most.
+  const count = (snapshot.counter ?? 0) - (previous.counter ?? Infinity)
+  const spacing = count > 0 ? Math.min(gap / count, day) : 0
+  return { at, bytes, interval, duration: Math.min(Math.max(interval, spacing), gap) }
 }
