@@ -88,18 +88,20 @@ describe('the settings of a project with a mirror', function () {
       assert.doesNotMatch(await bench.apply(site({ web: { image: 'app:2' } })), notice)
     })
 
-    it('stretches after a slow backup, and the backup of the standby may stretch too', async () => {
+    it('stretches after two slow backups, and the backup of the standby may stretch too', async () => {
       const report = async () =>
         (await bench.reports()).find(({ kind, service }) => kind === 'upload' && service === 'db')!
       await bench.apply(site())
       await bench.expect('backup now shop')
-      bench.restic.intercept = (call) => {
-        if (!call.startsWith('upload')) return
-        bench.time += 3.5 * minute
-        bench.restic.intercept = () => {}
+      for (let count = 0; count < 2; count++) {
+        bench.restic.intercept = (call) => {
+          if (!call.startsWith('upload')) return
+          bench.time += 3.5 * minute
+          bench.restic.intercept = () => {}
+        }
+        await bench.expect('backup now shop')
+        await bench.pass(15)
       }
-      await bench.expect('backup now shop')
-      await bench.pass(15)
       await bench.advance(0)
       const { at, interval, notices = [] } = await report()
       assert.equal(interval, 20 * minute)

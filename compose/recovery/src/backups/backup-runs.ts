@@ -78,14 +78,16 @@ export class BackupRuns {
     tasks: readonly UploadTask[],
     { due = tasks, isBeforeUpdate = false, opened = [] as UploadTask[] } = {},
   ): BackupRun {
-    const startedAt = this.#context.now()
+    const { now, clock } = this.#context
+    const startedAt = now()
     const outcomes: BackupRun['outcomes'] = {}
     const openings = new Map(tasks.map((task) => [task, this.#open(task, opened.includes(task))]))
     const copying = this.#usableJobs(openings, due).then((jobs) =>
       this.#queues.run('freezer', async () => {
+        const copyStart = clock()
         const moment = await this.#copy(jobs, due, isBeforeUpdate)
         this.#holders.set(uploads, ended)
-        return moment
+        return { ...moment, copyDuration: clock() - copyStart }
       }),
     )
     const uploads = tasks.map((task): PendingUpload => {
@@ -96,20 +98,22 @@ export class BackupRuns {
       outcome.failures[task.target] = 'no repository was available'
       const work = async (): Promise<void> => {
         const first = await openings.get(task)
-        const { services, separation } = await copying
+        const { services, separation, copyDuration } = await copying
         const copy = services.get(task.job)
         // This task was to accompany a backup that has failed.
         if (copy === undefined) return
         if (copy instanceof Error) throw copy
         outcome.counter = copy.counter
         Object.assign(outcome, { at: copy.upload.at, bytes: copy.bytes, pause: copy.pause, skipped: copy.skipped })
+        let workDuration = copyDuration
         await this.#queues.run(task.repositoryKey, () =>
-          this.#directReadings.around(this.#intervals.stretched(task), copy.upload.direct, (options) =>
-            this.#transfer(task, { ...copy, upload: { ...copy.upload, ...options } }, cancellation.signal),
-          ),
+          this.#directReadings.around(this.#intervals.stretched(task), copy.upload.direct, async (options) => {
+            const upload = { ...copy.upload, ...options }
+            workDuration += await this.#transfer(task, { ...copy, upload }, cancellation.signal)
+          }),
         )
         this.#ranking.requireFirst(task, copy, first)
-        this.#recordSuccess(task, copy, startedAt, separation)
+        this.#recordSuccess(task, copy, { startedAt, workDuration }, separation)
         outcome.failures[task.target] = ''
       }
       const fail = (error: unknown): void => {
@@ -245,25 +249,33 @@ export class BackupRuns {
     await Promise.all(this.#holders.values())
   }
 
-  async #transfer({ target, repository }: UploadTask, { upload }: ServiceCopy, signal: AbortSignal): Promise<void> {
+  /** @returns the duration, without the waiting for other uploads */
+  async #transfer({ target, repository }: UploadTask, { upload }: ServiceCopy, signal: AbortSignal): Promise<Millis> {
     const running = (): Promise<unknown>[] =>
       [...this.#transfers].flatMap(([transfer, each]) => (each === target ? [transfer] : []))
     while (running().length >= uploadsPerTarget) await Promise.race(running()).catch(() => {})
     signal.throwIfAborted()
+    const start = this.#context.clock()
     const transfer: Promise<void> = uploadView(this.#context.restic, repository(), { ...upload, signal }).finally(() =>
       this.#transfers.delete(transfer),
     )
     this.#transfers.set(transfer, target)
     await transfer
+    return this.#context.clock() - start
   }
 
-  #recordSuccess(task: UploadTask, copy: ServiceCopy, startedAt: Millis, separation: string): void {
+  #recordSuccess(
+    task: UploadTask,
+    copy: ServiceCopy,
+    { startedAt, workDuration }: { startedAt: Millis; workDuration: Millis },
+    separation: string,
+  ): void {
     const { now, log } = this.#context
     const { key, repositoryKey, target } = task
     const { at } = copy.upload
     const { latestAt } = this.#history.stateOf(repositoryKey)
     const duration = latestAt === undefined ? 0 : now() - startedAt
-    this.#history.note(key, { duration, extension: undefined })
+    this.#intervals.noteBackup(task, latestAt === undefined ? 0 : Math.round(workDuration))
     const notices = uploadNotices(this.#intervals.stretched(task), copy, duration, separation)
     this.#history.note(repositoryKey, { latestAt: Math.max(latestAt ?? 0, at), notices, dataModes: task.job.dataModes })
     const previous = this.#history.stateOf(key)

@@ -10,15 +10,23 @@ interface DueRun {
   due: UploadTask[]
 }
 
-/** The most overdue first. @param idle the tasks that may start */
-export function dueRunsOf(idle: readonly UploadTask[], history: TaskHistory, now: Millis): DueRun[] {
+/** The most overdue first. @param idle the tasks that may start @param extensionOf see `StretchedIntervals` */
+export function dueRunsOf(
+  idle: readonly UploadTask[],
+  history: TaskHistory,
+  now: Millis,
+  extensionOf: (task: UploadTask) => Millis,
+): DueRun[] {
   const dueAt = ({ key, interval, firstDelay }: UploadTask): Millis => history.dueAt(key, interval, firstDelay)
   /** A target with a longer interval gets the service's regular backup that is nearest to its own time. */
   const waitsForService = (task: UploadTask): boolean => {
     const { at, failure } = history.stateOf(task.key)
     return task.interval > task.job.interval && at > 0 && failure === ''
   }
-  const startsAt = (task: UploadTask): Millis => dueAt(task) + (waitsForService(task) ? task.job.interval / 2 : 0)
+  /** Such a target never waits for a stretched backup, but gets the last one before its own time. */
+  const delayMax = (task: UploadTask): Millis => (extensionOf(task) > 0 ? 0 : task.job.interval / 2)
+  const startsAt = (task: UploadTask): Millis => dueAt(task) + (waitsForService(task) ? delayMax(task) : 0)
+  const nextBackupAt = (task: UploadTask): Millis => now + task.job.interval + extensionOf(task)
   const allDue = idle.filter((task) => startsAt(task) <= now).sort((one, other) => startsAt(one) - startsAt(other))
   return [...Map.groupBy(allDue, ({ project }) => project)].map(([project, due]) => {
     const own = idle.filter((task) => task.project === project)
@@ -31,7 +39,7 @@ export function dueRunsOf(idle: readonly UploadTask[], history: TaskHistory, now
     )
     const isFrozen = ({ job }: UploadTask): boolean => soon.some((task) => task.job === job)
     const joining = own.filter(
-      (task) => waitsForService(task) && isFrozen(task) && dueAt(task) <= now + task.job.interval / 2,
+      (task) => waitsForService(task) && isFrozen(task) && startsAt(task) <= nextBackupAt(task),
     )
     return { due, tasks: own.filter((task) => [...soon, ...joining].some((other) => haveOneSchedule(task, other))) }
   })

@@ -97,9 +97,8 @@ export class Scheduler {
       pending.every((each) => each.project !== project || each.target !== target || each.job.interval !== job.interval),
     )
     const released = idle.filter((task) => !this.intervals.holdsBack(task))
-    const started: Promise<unknown>[] = dueRunsOf(released, this.#history, this.#context.now()).map(
-      ({ tasks, due }) => this.#runs.start(tasks, { due }).ended,
-    )
+    const runs = dueRunsOf(released, this.#history, this.#context.now(), (task) => this.intervals.extensionOf(task))
+    const started: Promise<unknown>[] = runs.map(({ tasks, due }) => this.#runs.start(tasks, { due }).ended)
     started.push(this.#listUnknownRepositories())
     started.push(this.upkeep.startDue())
     await Promise.all(started)

@@ -8,6 +8,7 @@ import { RecoveryFiles } from '../host/recovery-files.ts'
 import type { UploadTask } from '../tasks/backup-tasks.ts'
 import { TaskHistory } from '../tasks/task-history.ts'
 import { reportOf } from '../tasks/task-reports.ts'
+import { dueRunsOf } from './due-runs.ts'
 import { StretchedIntervals } from './stretched-intervals.ts'
 
 const minute = 60_000
@@ -66,6 +67,37 @@ describe('the interval of backups that take ten minutes', () => {
       assert.deepEqual(intervals.noticesOf(db), [])
       assert.ok(overdueAt(reportOf(intervals.stretched(db), history.stateOf(db.key))) > time + 10 * minute)
     })
+
+  for (const [own, expected] of [
+    [30, [30, 50, 80, 100]],
+    [60, [50, 100]],
+    [120, [100]],
+  ] as const)
+    it(`leaves a further target its own interval of ${own} minutes`, () => {
+      const offSite = { ...further, target: 'off-site', interval: own * minute }
+      intervals.uploads = [db, offSite]
+      const times: number[] = []
+      for (let minutes = 1; minutes <= 100; minutes++) {
+        confirmAfter(1)
+        const released = intervals.uploads.filter((task) => !intervals.holdsBack(task))
+        const runs = dueRunsOf(released, history, time, (task) => intervals.extensionOf(task))
+        const started = runs.flatMap(({ tasks }) => tasks)
+        for (const { key } of started) history.record(key, time, '')
+        if (started.includes(offSite)) times.push(minutes)
+      }
+      assert.deepEqual(times, expected)
+      assert.equal(minutesOf(offSite), Math.max(own, 50))
+      assert.deepEqual(intervals.noticesOf(offSite), [])
+    })
+
+  it('follows the shorter of the last two backups', () => {
+    confirmAfter(1)
+    const stretchedAfter = (minutes: number): number => {
+      intervals.noteBackup(db, minutes * minute)
+      return minutesOf(db)
+    }
+    assert.deepEqual([10, 10, 300, 12, 1].map(stretchedAfter), [15, 50, 50, 60, 15])
+  })
 
   it('delays no retry', () => {
     confirmAfter(20)

@@ -21,6 +21,9 @@ const intervalMax: Millis = 86_400_000
 /** A mirror no longer counts as working if its next round is this late. */
 const roundDelayMax: Millis = 300_000
 
+/** The user has set the interval of this further target, so it never stretches. */
+const hasOwnInterval = ({ interval, job }: UploadTask): boolean => interval > job.interval
+
 export class StretchedIntervals {
   /** All uploads of this host. */
   uploads: readonly UploadTask[] = []
@@ -44,13 +47,23 @@ export class StretchedIntervals {
     this.#mirrors.delete(project)
   }
 
+  /** One slow backup stretches nothing. @param duration without the waiting for other backups */
+  noteBackup({ key }: UploadTask, duration: Millis): void {
+    const { lastDuration = 0 } = this.#history.stateOf(key)
+    this.#history.note(key, {
+      duration: Math.min(duration, lastDuration),
+      lastDuration: duration,
+      extension: undefined,
+    })
+  }
+
   /** Whether the task has to wait, although its planned interval may have passed. A first backup and a retry never wait. */
   holdsBack(task: UploadTask): boolean {
-    const extension = this.#extensionOf(task)
+    const extension = this.extensionOf(task)
     const hasSucceeded = ({ key }: UploadTask): boolean =>
       this.#history.stateOf(key).at > 0 && this.#history.stateOf(key).failure === ''
-    const mainUploads = this.#companionsOf(task).filter(isMainUpload)
-    if (extension === 0 || ![task, ...mainUploads].every(hasSucceeded)) return false
+    const mainUploads = this.#mainUploadsOf(task)
+    if (extension === 0 || hasOwnInterval(task) || ![task, ...mainUploads].every(hasSucceeded)) return false
     this.#history.note(task.key, { extension })
     const dueAt = ({ key, job }: UploadTask): Millis => this.#history.dueAt(key, job.interval + extension, 0)
     return mainUploads.every((each) => dueAt(each) > this.#context.now())
@@ -59,18 +72,20 @@ export class StretchedIntervals {
   /** The task with the interval that its next backup keeps. A backup that has waited is not late when the mirror fails. */
   stretched(task: UploadTask): UploadTask {
     const { extension = 0 } = this.#history.stateOf(task.key)
-    return { ...task, interval: task.interval + Math.max(extension, this.#extensionOf(task)) }
+    const interval = task.job.interval + Math.max(extension, this.extensionOf(task))
+    return { ...task, interval: Math.max(task.interval, interval) }
   }
 
   noticesOf(task: UploadTask): BackupNotice[] {
     const { interval } = task.job
-    const extension = this.#extensionOf(task)
-    if (extension === 0) return []
-    const text = `every ${intervalText(interval + extension)} instead of ${intervalText(interval)} while the mirror works, because the last backup took ${ageText(this.#durationOf(task))}`
+    const extension = this.extensionOf(task)
+    if (extension === 0 || hasOwnInterval(task)) return []
+    const text = `every ${intervalText(interval + extension)} instead of ${intervalText(interval)} while the mirror works, because the last two backups each took at least ${ageText(this.#durationOf(task))}`
     return [{ kind: 'stretched', text }]
   }
 
-  #extensionOf(task: UploadTask): Millis {
+  /** The time by which the interval of the task's service is stretched. */
+  extensionOf(task: UploadTask): Millis {
     const { interval } = task.job
     const mirror = this.#mirrors.get(task.project)
     if (mirror === undefined || this.#context.clock() > mirror.worksUntil) return 0
@@ -83,8 +98,11 @@ export class StretchedIntervals {
 
   /** A further target does not count, because no backup waits for it. */
   #durationOf(task: UploadTask): Millis {
-    const mainUploads = this.#companionsOf(task).filter(isMainUpload)
-    return Math.max(0, ...mainUploads.map(({ key }) => this.#history.stateOf(key).duration ?? 0))
+    return Math.max(0, ...this.#mainUploadsOf(task).map(({ key }) => this.#history.stateOf(key).duration ?? 0))
+  }
+
+  #mainUploadsOf(task: UploadTask): UploadTask[] {
+    return this.#companionsOf(task).filter((each) => isMainUpload(each) && !hasOwnInterval(each))
   }
 
   /** The uploads of the services that are always frozen with this service. */

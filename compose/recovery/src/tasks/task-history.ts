@@ -19,7 +19,9 @@ export interface TaskState {
   failureCount: number
   /** For an upload: see `BackupReport`. */
   lossWindow?: Millis
-  /** For an upload: how long the last successful backup took; 0 for the first backup of a repository. */
+  /** For an upload: how long the last successful backup took, without waiting; 0 for the first backup of a repository. */
+  lastDuration?: Millis
+  /** For an upload: the lesser of the last two durations. */
   duration?: Millis
   /** For an upload: the time by which the interval was stretched since the last success. */
   extension?: Millis | undefined

@@ -172,8 +172,8 @@ export class RecoveryWorker {
     this.#senders.set(project, sender)
     const outcome = await sender.send(request)
     const limits = { lossMax: data.lossMax, mirrorInterval: unit?.mirrorInterval }
-    if (outcome.problem) intervals.noteMirrorFailure(project)
-    else if (outcome.confirmed) intervals.noteConfirmedRound(project, outcome.confirmed.age, limits)
+    if (outcome.confirmed) intervals.noteConfirmedRound(project, outcome.confirmed.age, limits)
+    else if (outcome.problem) intervals.noteMirrorFailure(project)
     return outcome
   }
 
