@@ -1,4 +1,4 @@
-/** The databases of a shop. Each has its files below /tmp, a script `fill-NAME.sh` and a client `NAME.ts` in site/. */
+/** The databases of a shop. Each has its files below /tmp, and in site/ a script that fills it and a client. */
 import { importPostgres, psql } from '../../docker/deploy/database.ts'
 import { program } from '../../docker/deploy/proxied-site.ts'
 import type { HostName, Hosts } from '../../docker/hosts.ts'
