@@ -21,7 +21,7 @@ describe('a tracked round', () => {
   let tracker: ToldTracker
   let writer: Writer
   let endWatching: () => void
-  let work: { read: number; readInPause: number; listings: number; flushes: number }
+  let work: { read: number; readInPause: number; listed: Set<string>; flushes: number }
   beforeEach(async () => {
     base = fs.realpathSync(fs.mkdtempSync('/var/tmp/tracked-rounds-'))
     endWatching = watchFileOperations()
@@ -39,7 +39,8 @@ describe('a tracked round', () => {
       if (name === 'read' && isOfData) work.read += args[3] as number
       if (name === 'read' && isOfData && pair.isFrozen) work.readInPause += args[3] as number
       if (name === 'fdatasync' && isOfData) work.flushes++
-      if (name === 'readdir' && `${args[0]}`.startsWith('/proc/')) work.listings++
+      if (name === 'readdir' && `${args[0]}`.startsWith('/proc/'))
+        work.listed.add(fs.readlinkSync(`${args[0]}`).slice(data.length))
     })
     await pair.standBy()
     await goodRound()
@@ -53,7 +54,7 @@ describe('a tracked round', () => {
   })
 
   function round(request: Partial<RoundRequest> = {}) {
-    work = { read: 0, readInPause: 0, listings: 0, flushes: 0 }
+    work = { read: 0, readInPause: 0, listed: new Set(), flushes: 0 }
     return pair.round(request)
   }
 
@@ -104,7 +105,7 @@ describe('a tracked round', () => {
     write(tableBlocks - 1)
     const { method } = await goodRound()
     assert.deepEqual(method, { kind: 'tracking' })
-    assert.deepEqual(work, { read: 4 * block, readInPause: 4 * block, listings: 0, flushes: 0 })
+    assert.deepEqual(work, { read: 4 * block, readInPause: 4 * block, listed: new Set(), flushes: 0 })
   })
 
   it('neither freezes nor reads for the events of other data', async () => {
@@ -124,7 +125,7 @@ describe('a tracked round', () => {
     fs.writeFileSync(`${data}/logs/new/file`, 'new')
     for (const path of ['db', 'logs', 'logs/table']) tracker.tell(`${data}/${path}`)
     await goodRound()
-    assert.equal(work.listings, 3)
+    assert.deepEqual(work.listed, new Set(['/db', '/logs', '/logs/new']))
     assert.equal(work.read, block)
   })
 
@@ -182,7 +183,7 @@ describe('a tracked round', () => {
     assert.equal(work.flushes, 0)
     writeSilently(5)
     await goodRound()
-    assert.deepEqual(work, { read: block, readInPause: 0, listings: 0, flushes: 1 })
+    assert.deepEqual(work, { read: block, readInPause: 0, listed: new Set(), flushes: 1 })
     assert.equal(pair.sender.mayHaveChanges, false)
   })
 

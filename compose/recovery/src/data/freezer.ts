@@ -124,8 +124,13 @@ async function freezeFor(cgroups: readonly Cgroup[], limit: Millis, patience: Mi
   const deadline = new AbortController()
   const start = performance.now()
   let isFreezing = true
+  let thawedAt = start
   const thaw = (): void => {
-    for (const cgroup of isFreezing ? cgroups : []) cgroup.thaw()
+    for (const cgroup of isFreezing ? cgroups : []) {
+      // The write may hand this core to the woken processes.
+      thawedAt = performance.now()
+      cgroup.thaw()
+    }
     isFreezing = false
   }
   const timer = setTimeout(() => {
@@ -142,7 +147,7 @@ async function freezeFor(cgroups: readonly Cgroup[], limit: Millis, patience: Mi
     if (!cgroups.every((each) => (blocked.includes(each) ? !each.isThawed : each.isFrozen)))
       throw new FreezeInterrupted('another program has ended the freeze during the copy')
     thaw()
-    return { outcome: 'done', length: performance.now() - start }
+    return { outcome: 'done', length: thawedAt - start }
   } finally {
     clearTimeout(timer)
     thaw()

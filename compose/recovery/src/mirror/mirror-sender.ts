@@ -206,7 +206,7 @@ export class MirrorSender {
       requireMemory,
       followsRound,
       extent,
-      whileQuiet: (items, isBrief, work) => this.#pauses.whileQuiet({ items, limit, isBrief, total: attempt }, work),
+      whileQuiet: (pause, work) => this.#pauses.whileQuiet({ ...pause, limit, total: attempt }, work),
     })
     attempt.costs = round.costs
     await baseline.begin(connection)

@@ -7,11 +7,13 @@ import { FreezeInterrupted, type Freezer, PauseTooLong } from '../data/freezer.t
 import { writersOf } from '../data/writers.ts'
 import type { RecoveryContext } from '../host/context.ts'
 
-interface PauseRequest {
+export interface PauseRequest {
   items: readonly DataItem[]
   limit: Millis
   /** As in `Freeze`. */
   isBrief: boolean
+  /** Called after the work. If true, the result of the next pause, which must be brief too, counts for both pauses. */
+  mayCheckLater?(): boolean
   /** Gets the length of the pause added, also after a failure. */
   total: { pause: Millis }
 }
@@ -36,7 +38,7 @@ export class RoundPauses {
 
   /** @returns false if the work has to be repeated, because a container has started or stopped meanwhile */
   async whileQuiet(request: PauseRequest, work: (signal?: AbortSignal) => Promise<void>): Promise<boolean> {
-    const { items, limit, isBrief, total } = request
+    const { items, limit, isBrief, mayCheckLater, total } = request
     const findWriters = writersOf(this.#context, items).find
     const writers = (isBrief && this.#writers) || (await findWriters())
     const containers = writers.filter(({ State }) => State.Status === 'running')
@@ -52,7 +54,7 @@ export class RoundPauses {
     if (pause > 0 && !isBrief) this.#lastPause = pause
     if (result.status === 'rejected' && !isBrief) throw result.reason
     if (result.status === 'rejected' && result.reason instanceof FreezeInterrupted) return delay(exitDelay, false)
-    this.#writers = await findWriters()
+    this.#writers = result.status === 'fulfilled' && mayCheckLater?.() ? writers : await findWriters()
     if (signatureOf(this.#writers) !== signatureOf(writers)) return false
     if (result.status === 'fulfilled') return true
     // A brief pause does not wait for a health check, which may have lowered its limit.

@@ -10,7 +10,6 @@
  */
 import type { Millis } from 'registry/model'
 import type { MountCost } from '../data/crowded-mounts.ts'
-import type { DataItem } from '../data/data-items.ts'
 import { writersOf } from '../data/writers.ts'
 import type { RecoveryContext } from '../host/context.ts'
 import { Clones } from '../trees/clones.ts'
@@ -19,7 +18,8 @@ import type { Entry, ListedEntry } from '../trees/tree.ts'
 import type { ScanExtent } from '../trees/tree-scan.ts'
 import type { Original } from './originals.ts'
 import { PartCopier, type Transfer } from './part-copier.ts'
-import { briefWorkMax, TrackedCopier } from './tracked/tracked-copier.ts'
+import type { PauseRequest } from './round-pauses.ts'
+import { TrackedCopier } from './tracked/tracked-copier.ts'
 import { WriteOnceCopier } from './write-once-copier.ts'
 
 interface RoundSettings extends Transfer {
@@ -33,14 +33,14 @@ interface RoundSettings extends Transfer {
    * @returns false if the work has to be repeated, because a container may have written meanwhile
    */
   whileQuiet(
-    items: readonly DataItem[],
-    isBrief: boolean,
+    pause: Pick<PauseRequest, 'items' | 'isBrief' | 'mayCheckLater'>,
     work: (signal?: AbortSignal) => Promise<void>,
   ): Promise<boolean>
 }
 
 interface PauseRules {
-  mayPostpone: boolean
+  /** The freezes so far whose work has been left to a pass while the services run. */
+  postponements: number
   /** Any other pause looks for its writers first, and waits for their health checks. */
   mayBeBrief: boolean
 }
@@ -53,6 +53,8 @@ const shortPass: Millis = 2000
 const attemptsMax = 3
 /** Each pass between two freezes is shorter than the pass before, unless the services write as fast as the round reads. */
 const postponementsMax = 5
+/** In bytes, as in `TrackedCopier.measure`. Takes a few milliseconds, and doubles with each postponement. */
+const briefWork = 300e3
 /** A busy file that has grown by more is read before the pause too. */
 const postponedGrowthMax = 32e6
 
@@ -84,7 +86,8 @@ export class Round {
     for (let attempt = 1; ; attempt++) {
       await this.#passWriteOnceEarly()
       await this.#passTracked()
-      const moment = (await this.#copyWithoutPause()) ?? (await this.#copyInPause())
+      const moment =
+        (await this.#copyWithoutPause()) ?? (await this.#copyInPause().finally(() => this.#conclude(false)))
       const isSafe = await this.#passAfterMoment()
       await baseline.outbox.sendAll(connection)
       if (isSafe || attempt === attemptsMax) return moment
@@ -166,10 +169,7 @@ export class Round {
   async #copyInPause(): Promise<Millis> {
     let postponements = 0
     for (let disturbances = 0; disturbances < attemptsMax;) {
-      const outcome = await this.#pause({
-        mayPostpone: postponements < postponementsMax,
-        mayBeBrief: disturbances < attemptsMax - 1,
-      })
+      const outcome = await this.#pause({ postponements, mayBeBrief: disturbances < attemptsMax - 1 })
       if (typeof outcome === 'object') return outcome.moment
       if (outcome === 'disturbed') disturbances++
       else postponements = this.#needsFullReading ? 0 : postponements + 1
@@ -179,21 +179,28 @@ export class Round {
     throw new Error('containers kept starting or stopping during the pause, or a program of the host changes the data')
   }
 
+  #conclude(wereQuiet: boolean): void {
+    for (const tracked of this.#tracked.values()) tracked.conclude(wereQuiet)
+  }
+
   get #needsFullReading(): boolean {
     return this.#tracked.values().some(({ part }) => part.extent === 'content')
   }
 
   /** Keeps the files that have changed since their stamps were settled out of the pause. */
   async #stopTracking(copier: PartCopier): Promise<void> {
+    this.#conclude(false)
     this.#tracked.delete(copier)
     await this.#passLive(copier, await this.#scan(copier, this.#settings.connection.signal), true)
   }
 
-  async #pause({ mayPostpone, mayBeBrief }: PauseRules): Promise<PauseOutcome> {
+  async #pause({ postponements, mayBeBrief }: PauseRules): Promise<PauseOutcome> {
     const { baseline, connection, whileQuiet } = this.#settings
     const frozen = this.#frozen
     const items = frozen.map(({ original }) => original.item)
     const tracked = [...this.#tracked.values()]
+    const mayPostpone = postponements < postponementsMax
+    const workMax = briefWork * 2 ** postponements
     const isBrief = mayBeBrief && mayPostpone && tracked.length > 0 && tracked.length === frozen.length
     const allClones = new Clones()
     let outcome = 'disturbed' as PauseOutcome
@@ -201,25 +208,30 @@ export class Round {
       const signal = AbortSignal.any([connection.signal, ...(limit ? [limit] : [])])
       const moment = this.#context.clock()
       for (const each of tracked) each.collect()
-      if (this.#needsFullReading || (mayPostpone && !(await this.#hasBriefWork(signal)))) outcome = 'postponed'
+      if (this.#needsFullReading || (mayPostpone && !(await this.#hasLittleWork(workMax, signal))))
+        outcome = 'postponed'
       else outcome = (await this.#spool(frozen, limit && allClones, signal)) ? { moment } : 'disturbed'
     }
-    let wasQuiet = false
+    // The question to Docker takes longer than the usual pass between two freezes.
+    const mayCheckLater = (): boolean =>
+      isBrief && outcome === 'postponed' && postponements + 1 < postponementsMax && !this.#needsFullReading
     try {
-      wasQuiet = await whileQuiet(items, isBrief, read)
+      const wasQuiet = await whileQuiet({ items, isBrief, mayCheckLater }, read)
+      if (!wasQuiet || !mayCheckLater()) this.#conclude(wasQuiet)
       if (!isBrief) await baseline.outbox.sendAll(connection)
       await allClones.readAll(writersOf(this.#context, items), () => baseline.outbox.sendMost(connection))
       return wasQuiet ? outcome : 'disturbed'
     } finally {
-      for (const each of tracked) each.endFreeze(wasQuiet)
+      for (const each of tracked) each.endFreeze()
       allClones.close()
     }
   }
 
-  async #hasBriefWork(signal: AbortSignal): Promise<boolean> {
+  async #hasLittleWork(workMax: number, signal: AbortSignal): Promise<boolean> {
     let work = 0
-    for (const tracked of this.#tracked.values()) if (work <= briefWorkMax) work += await tracked.measure(signal)
-    return work <= briefWorkMax
+    for (const tracked of this.#tracked.values())
+      if (work <= workMax) work += await tracked.measure(workMax - work, signal)
+    return work <= workMax
   }
 
   /** Call during the pause. @returns false if the data has changed meanwhile */

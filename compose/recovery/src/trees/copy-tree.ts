@@ -48,6 +48,13 @@ export class CopyTree {
     return this.#find(path) !== undefined
   }
 
+  /** Is faster than `has` for many names of one directory. */
+  nameTestOf(directory: string): (name: string) => boolean {
+    const files = this.#files.get(directory)
+    const directories = this.#directories.get(directory)
+    return (name) => files?.has(name) === true || directories?.has(name) === true
+  }
+
   hasDirectory(path: string): boolean {
     return this.#directories.get(keyOf(path))?.has(nameOf(path)) === true
   }

@@ -43,12 +43,19 @@ export async function scanTouched(tree: CopyTree, settings: TouchedScanSettings)
     const outer = expected
     outer.delete(nameOf(path))
     if (isListed) add(found)
-    const own = new Set(isListed ? [...tree.fileNamesOf(path), ...tree.subdirectoryNamesOf(path)] : selected)
+    const own = new Set(selected)
     expected = own
     await visitEntries((readNames) => {
       if (!isListed) return [...selected]
+      const names = readNames()
+      const isInTree = tree.nameTestOf(path)
+      const added = names.filter((name) => !isInTree(name))
+      const hasAllNames = names.length - added.length === tree.fileCountOf(path) + tree.subdirectoryCountOf(path)
+      const present = isKnown && !hasAllNames ? new Set(names) : undefined
+      for (const name of isKnown && hasAllNames ? [] : [...tree.fileNamesOf(path), ...tree.subdirectoryNamesOf(path)])
+        if (!present?.has(name)) own.add(name)
       // An entry that loses its name is touched itself, so the other known names still have their entries.
-      return readNames().filter((name) => !isKnown || selected.has(name) || !own.delete(name))
+      return isKnown ? [...added, ...selected] : names
     })
     for (const name of own) if (tree.has(`${path}/${name}`)) differences.addDeleted(`${path}/${name}`)
     expected = outer

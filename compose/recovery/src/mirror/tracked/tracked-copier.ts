@@ -11,9 +11,8 @@ import type { PassTracking } from '../../trees/tree-pass.ts'
 import type { PartCopier } from '../part-copier.ts'
 import type { TrackedPart } from './tracked-part.ts'
 
-/** The work of a brief pause, which takes a few milliseconds. In bytes, and each other kind of work counts as so many bytes. */
-export const briefWorkMax = 3e6
-const workOf = { entry: 20e3, range: 12e3, directRange: 150e3 }
+/** Each kind of work counts as the bytes that a pass could read in the same time. */
+const workOf = { entry: 60e3, name: 30, deletion: 12e3, range: 12e3, directRange: 100e3 }
 
 /** A program of the host may never stop writing. */
 const latePassesMax = 10
@@ -23,7 +22,7 @@ class TooManyEntries extends Error {}
 export class TrackedCopier {
   readonly copier: PartCopier
   readonly part: TrackedPart
-  /** What the present freeze has collected. */
+  /** What the freezes since the last `conclude` have collected. */
   #collected: (Suspects | undefined)[] = []
   /** The result of `measure`, which is valid until the freeze ends. */
   #scanned: Differences | undefined
@@ -63,37 +62,51 @@ export class TrackedCopier {
     this.#collected.push(this.part.collect())
   }
 
-  /** Call while frozen. @returns the work of `spool`, or Infinity if that is more than `briefWorkMax` */
-  async measure(signal: AbortSignal): Promise<number> {
+  /** Call while frozen. @returns the work of `spool`, or any number above `workMax` */
+  async measure(workMax: number, signal: AbortSignal): Promise<number> {
     const { tree } = this.copier
     const { extent, log, unexamined } = this.part
-    const requireFew = (count: number): void => {
-      if (count * workOf.entry > briefWorkMax) throw new TooManyEntries()
+    let work = unexamined.size * workOf.entry
+    for (const [inode, { blocks }] of log.due) {
+      const [path = ''] = tree.pathsWith(inode)
+      work += workOf.entry + tree.fileCountOf(path) * workOf.name
+      if (!blocks.isEmpty) work += this.#workOfBlocks(inode, blocks.below((tree.get(path)?.size ?? 0) / blockSize))
+      if (work > workMax) return work
     }
     if (extent !== 'suspects') return Infinity
     try {
-      requireFew(log.due.size + unexamined.size)
-      this.#scanned = await this.#scan(signal, requireFew)
+      this.#scanned = await this.#scan(signal, (count) => {
+        if (count * workOf.entry > workMax) throw new TooManyEntries()
+      })
     } catch (error) {
       if (error instanceof TooManyEntries) return Infinity
       throw error
     }
-    const { directories, files, deleted } = this.#scanned
+    return this.#workOfDifferences(this.#scanned, workMax)
+  }
+
+  #workOfDifferences({ directories, files, deleted }: Differences, workMax: number): number {
+    const { tree } = this.copier
     let work = (directories.length + files.length) * workOf.entry
     for (const path of deleted)
-      work +=
-        tree
-          .pathsFrom(path)
-          .take(briefWorkMax / workOf.range)
-          .toArray().length * workOf.range
+      for (const _ of tree.pathsFrom(path)) {
+        work += workOf.deletion
+        if (work > workMax) return work
+      }
     for (const listed of files.map(unpackListed).filter(isFile)) {
       const inode = inodeNumberOf(listed.inode)
       const [former = ''] = tree.pathsWith(inode)
-      const perRange = this.part.watch.isDirect(inode) ? workOf.directRange : workOf.range
-      for (const [first, end] of this.#suspectBlocksOf(listed, tree.get(former)) ?? [[0, listed.size / blockSize]])
-        work += perRange + (end - first) * blockSize
+      work += this.#workOfBlocks(
+        inode,
+        this.#suspectBlocksOf(listed, tree.get(former)) ?? [[0, listed.size / blockSize]],
+      )
     }
     return work
+  }
+
+  #workOfBlocks(inode: number, ranges: readonly BlockRange[]): number {
+    const perRange = this.part.watch.isDirect(inode) ? workOf.directRange : workOf.range
+    return ranges.reduce((sum, [first, end]) => sum + perRange + (end - first) * blockSize, 0)
   }
 
   /** Call while frozen, and never for a full reading. @returns false if the pause has to be repeated */
@@ -113,11 +126,15 @@ export class TrackedCopier {
     return true
   }
 
-  /** Call at the end of each freeze, also after a failure. @param wasQuiet whether the freeze has included all writers */
-  endFreeze(wasQuiet: boolean): void {
-    for (const collected of this.#collected.splice(0)) if (!wasQuiet) this.part.log.putBack(collected)
+  /** Call at the end of each freeze, also after a failure. */
+  endFreeze(): void {
     this.#scanned = undefined
     this.#keepHotBlocks()
+  }
+
+  /** @param wereQuiet whether the freezes since the last call have included all writers. Otherwise their suspects need another freeze */
+  conclude(wereQuiet: boolean): void {
+    for (const collected of this.#collected.splice(0)) if (!wereQuiet) this.part.log.putBack(collected)
   }
 
   #keepHotBlocks(): void {
