@@ -88,15 +88,21 @@ export class Scheduler {
     await this.upkeep.serve()
   }
 
-  /** Starts what is due, the most overdue first. Calls may overlap. @returns when those tasks have ended */
-  async startDue(): Promise<void> {
+  /**
+   * Starts what is due, the most overdue first. Calls may overlap.
+   * @param isSendingFirstCopy whether a project's first backup to a host has to wait, because it would halve the speed of the mirror's first copy
+   * @returns when those tasks have ended
+   */
+  async startDue(isSendingFirstCopy: (project: string) => boolean = () => false): Promise<void> {
     await this.#probeReceivers()
     const pending = this.#uploads.filter((task) => this.#runs.isPending(task))
     // A service that went ahead of a slower service would leave their target without a complete moment.
     const idle = this.#uploads.filter(({ project, target, job }) =>
       pending.every((each) => each.project !== project || each.target !== target || each.job.interval !== job.interval),
     )
-    const released = idle.filter((task) => !this.intervals.holdsBack(task))
+    const awaitsMirror = ({ project, key, isFurtherTarget }: UploadTask): boolean =>
+      !isFurtherTarget && this.#history.stateOf(key).at === 0 && isSendingFirstCopy(project)
+    const released = idle.filter((task) => !this.intervals.holdsBack(task) && !awaitsMirror(task))
     const runs = dueRunsOf(released, this.#history, this.#context.now(), (task) => this.intervals.extensionOf(task))
     const started: Promise<unknown>[] = runs.map(({ tasks, due }) => this.#runs.start(tasks, { due }).ended)
     started.push(this.#listUnknownRepositories())

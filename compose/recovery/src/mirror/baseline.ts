@@ -72,6 +72,10 @@ export class Baseline {
     return this.#nextPage ? { seed: this.seed } : { round: this.#round?.id }
   }
 
+  get isMirrorComplete(): boolean {
+    return this.#moment !== undefined
+  }
+
   /** Whether the trees are exactly those of this round. */
   isAt(round: string): boolean {
     return this.#moment === round && !this.#round && !this.#nextPage

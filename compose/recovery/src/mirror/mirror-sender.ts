@@ -154,6 +154,11 @@ export class MirrorSender {
     }
   }
 
+  /** False after a failure, until the next round. */
+  get isSendingFirstCopy(): boolean {
+    return this.#session !== undefined && this.#baseline?.isMirrorComplete === false
+  }
+
   /** Takes less than a millisecond. False only if tracking shows that the mirror still has the present data. */
   get mayHaveChanges(): boolean {
     return this.#session === undefined || this.#baseline?.tracking.mayHaveChanges !== false

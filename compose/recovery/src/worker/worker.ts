@@ -275,7 +275,7 @@ export class RecoveryWorker {
   async startDue(): Promise<void> {
     const isWaiting = this.#standing === 'unknown' && Math.abs(this.#context.now() - this.#startedAt) < clusterTimeout
     if (isWaiting || this.#standing === 'abandoned') return
-    await this.#scheduler.startDue()
+    await this.#scheduler.startDue((project) => this.#senders.get(project)?.isSendingFirstCopy === true)
     await this.#heldHistories.startDue()
   }
 
