@@ -63,7 +63,7 @@ for suite in "${suites[@]}"; do
   install -D -t "$tests/modules" "$cache/$suite"/*.ko*
   { cat "$cache/programs" && archive "$tests"; } >"$folder/initramfs"
   echo "-- booting the kernel of $suite"
-  timeout --foreground 3600 qemu-system-x86_64 -accel tcg -smp 2 -m 3072 -nodefaults -nic none -display none -serial stdio -no-reboot \
+  timeout --foreground 3600 qemu-system-x86_64 -accel tcg -smp 1 -m 3072 -nodefaults -nic none -display none -serial stdio -no-reboot \
     -kernel "$cache/$suite/kernel" -initrd "$folder/initramfs" \
     -append "console=ttyS0 quiet panic=-1 mitigations=off lockdown=integrity -- $rounds" </dev/null | tee "$folder/output"
   grep -q '^all histories passed' "$folder/output" || status=1

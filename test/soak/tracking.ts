@@ -1,7 +1,7 @@
 /**
  * Runs random histories of a tracked mirror, and continues after a failed seed. Needs root. Exits with status 1 if a seed has failed.
  *
- *   node test/soak/tracking.ts [--seeds 1-40] [--rounds 28] [--no-direct-writes] [--verbose]
+ *   node test/soak/tracking.ts [--seeds 1-40] [--rounds 28] [--no-direct-writes] [--no-attributes] [--no-occasions] [--verbose]
  */
 import assert from 'node:assert/strict'
 import { parseArgs } from 'node:util'
@@ -14,6 +14,8 @@ const { values } = parseArgs({
     seeds: { type: 'string', default: '1-40' },
     rounds: { type: 'string', default: `${2 * completeRounds}` },
     'direct-writes': { type: 'boolean', default: true },
+    attributes: { type: 'boolean', default: true },
+    occasions: { type: 'boolean', default: true },
     verbose: { type: 'boolean', default: false },
   },
 })
@@ -27,7 +29,7 @@ for (const seed of seeds) {
   const seconds = (): string => ((performance.now() - start) / 1000).toFixed(1)
   const report = (line: string): void => void (values.verbose && console.log(`${seconds().padStart(7)} ${line}`))
   try {
-    await runTrackingHistory(seed, { rounds, hasDirectWrites: values['direct-writes'], report })
+    await runTrackingHistory(seed, { rounds, hasDirectWrites: values['direct-writes'], hasAttributes: values.attributes, hasOccasions: values.occasions, report })
     console.log(`seed ${seed} passed ${rounds} rounds in ${seconds()} s`)
   } catch (error) {
     failed++

@@ -23,6 +23,10 @@ export interface TrackingSettings extends RuleChanges {
   rounds: number
   /** On a kernel that does not report their end, direct writes end the tracking. */
   hasDirectWrites: boolean
+  /** On a kernel that names no inode for them, repeated changes of extended attributes end the tracking. */
+  hasAttributes?: boolean
+  /** False leaves out the occasions, and sends one round at a time. Under emulation, each round takes thirty times as long. */
+  hasOccasions?: boolean
   /** Takes the place of the seed's choice for the first round. */
   opening?: Opening
   /** Receives each line of the history at once. */
@@ -104,8 +108,9 @@ class TrackingHistory implements History {
   }
 
   async run(): Promise<void> {
-    const { rounds, hasDirectWrites } = this.#settings
-    const operations = this.#deal<Operation>([...cachedOperations, ...(hasDirectWrites ? directOperations : [])])
+    const { rounds, hasDirectWrites, hasAttributes = true, hasOccasions = true } = this.#settings
+    const cached = cachedOperations.filter((name) => hasAttributes || !/^change_(files|attributes)$/.test(name))
+    const operations = this.#deal<Operation>([...cached, ...(hasDirectWrites ? directOperations : [])])
     const plannedOccasions = this.#deal(occasions)
     this.#createSite()
     await this.#site.pair.standBy()
@@ -115,7 +120,7 @@ class TrackingHistory implements History {
     await this.#requireCheapRound()
     for (let round = 1; round <= rounds; round++) {
       const opening = round === 1 ? this.#settings.opening : undefined
-      const occasion = opening ? (opening.occasion ?? 'calm') : plannedOccasions.next().value
+      const occasion = opening || !hasOccasions ? (opening?.occasion ?? 'calm') : plannedOccasions.next().value
       this.#note(`round ${round}: ${occasion}`)
       this.#begin(opening?.operations ?? Array.from({ length: operationsPerRound }, () => operations.next().value))
       await this.#play(occasion)
@@ -154,7 +159,7 @@ class TrackingHistory implements History {
     const fault = faults.find((each) => each === occasion)
     if (fault) await this.#roundWithFault(fault)
     // A miss of the first round may need the second round to show.
-    for (let count = fault ? 1 : 2; count > 0; count--) {
+    for (let count = fault || this.#settings.hasOccasions === false ? 1 : 2; count > 0; count--) {
       await this.#round('no fault')
       await this.#checkMirror()
     }

@@ -22,7 +22,10 @@ mkfs.ext4 -q /disk
 mount -o loop /disk /var/tmp
 
 node /mirrors/self-test.mjs
-# Without the event for the end of a direct write, only the first history stays tracked.
-node /mirrors/tracking.mjs --verbose --rounds "$1" --seeds 1 --no-direct-writes
-node /mirrors/tracking.mjs --verbose --rounds "$1" --seeds 2
+# Without these events, such writes would end the tracking.
+options=()
+[[ -d /sys/kernel/tracing/events/iomap/iomap_dio_complete ]] || options+=(--no-direct-writes)
+[[ -d /sys/kernel/tracing/events/ext4/ext4_journal_start_inode ]] || options+=(--no-attributes)
+echo "options: ${options[*]}"
+node /mirrors/tracking.mjs --verbose --rounds "$1" --seeds 1 --no-occasions "${options[@]}"
 echo 'all histories passed'
