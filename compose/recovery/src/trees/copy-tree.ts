@@ -5,6 +5,7 @@
  * In write-once data, a directory with a stamp has exactly the names that the original had at that stamp.
  */
 import { nameOf, parentOf } from 'rollcall-core/files/byte-paths'
+import { regionSize } from './block-sums.ts'
 import { detached, hasPackedStamp, inodeOfPacked, isPackable, packEntry, unpackEntry } from './packed-entries.ts'
 import { type Entry, inodeNumberOf, isDirectory } from './tree.ts'
 
@@ -23,6 +24,7 @@ type Index = Map<string, Map<string, Stored>>
 /** What V8 needs beside the characters, in bytes. */
 const overhead = { name: 56, string: 24, object: 360, directory: 300, inode: 80 }
 const formerEntriesMax = 100_000
+const sampleCount = 128
 
 export class CopyTree {
   /** The number of paths. */
@@ -226,7 +228,14 @@ const entryIn = (stored: Stored): Entry => (typeof stored === 'string' ? unpackE
 const inodeIn = (stored: Stored): string => (typeof stored === 'string' ? inodeOfPacked(stored) : stored.entry.inode)
 
 function unpackedOf(entry: Entry): Unpacked {
-  let memory = overhead.object
-  for (const text of Object.values(entry.sums)) memory += overhead.string + text.length
-  return { entry, paths: [], memory }
+  return { entry, paths: [], memory: overhead.object + memoryOfSums(entry) }
+}
+
+/** A pause sets the entry of each changed file, and counting the checksums of a gigabyte would take milliseconds. */
+function memoryOfSums({ size, sums }: Entry): number {
+  const regions = Math.ceil(size / regionSize)
+  const sampleAt = (sample: number): string | undefined => sums[Math.floor((sample * regions) / sampleCount)]
+  const texts = regions > sampleCount ? Array.from({ length: sampleCount }, (_, at) => sampleAt(at)) : Object.values(sums)
+  const memory = texts.reduce((sum, text) => sum + (text ? overhead.string + text.length : 0), 0)
+  return Math.round(memory * Math.max(1, regions / sampleCount))
 }

@@ -15,10 +15,20 @@ interface WorkerProcess {
   stop(): Promise<unknown>
 }
 
+/**
+ * The main process saves memory at the cost of time. With its options, the worker would collect its heap in full after every 10 MB of
+ * buffers, and would compile and collect during the pauses.
+ */
+const workerOptions = [
+  '--no-optimize-for-size',
+  '--max-semi-space-size=8',
+  '--concurrent-sparkplug',
+  '--concurrent-recompilation',
+]
+
 /** @param args make this program call `serveWorker` */
 export function startWorker(args: readonly string[]): WorkerProcess {
-  // A heap that is optimized for size is collected in full after every 10 MB of buffers, which triples the cost of copying.
-  const child = fork(process.argv[1] as string, args, { execArgv: [...process.execArgv, '--no-optimize-for-size'] })
+  const child = fork(process.argv[1] as string, args, { execArgv: [...process.execArgv, ...workerOptions] })
   const pending = new Map<number, (reply: Reply) => void>()
   let lastId = 0
   child.on('message', ([id, reply]: [number, Reply]) => {
