@@ -68,7 +68,7 @@ export class Sweep {
     const { top, writers } = this.#settings
     const unsettled = await this.#examine(paths)
     const settling = settleListed(top, unsettled, writers)
-    while (!(await Promise.race([settling, pause(settlingPatience, undefined, { ref: false })]))) yield Infinity
+    while (!(await Promise.race([settling, pause(settlingPatience, undefined, { ref: false })]))) yield 0
     const isSettled = await settling
     yield paths.length * workPerEntry
     for (const listed of unsettled) {
