@@ -29,7 +29,13 @@ for (const seed of seeds) {
   const seconds = (): string => ((performance.now() - start) / 1000).toFixed(1)
   const report = (line: string): void => void (values.verbose && console.log(`${seconds().padStart(7)} ${line}`))
   try {
-    await runTrackingHistory(seed, { rounds, hasDirectWrites: values['direct-writes'], hasAttributes: values.attributes, hasOccasions: values.occasions, report })
+    await runTrackingHistory(seed, {
+      rounds,
+      hasDirectWrites: values['direct-writes'],
+      hasAttributes: values.attributes,
+      hasOccasions: values.occasions,
+      report,
+    })
     console.log(`seed ${seed} passed ${rounds} rounds in ${seconds()} s`)
   } catch (error) {
     failed++

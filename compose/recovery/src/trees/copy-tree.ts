@@ -235,7 +235,8 @@ function unpackedOf(entry: Entry): Unpacked {
 function memoryOfSums({ size, sums }: Entry): number {
   const regions = Math.ceil(size / regionSize)
   const sampleAt = (sample: number): string | undefined => sums[Math.floor((sample * regions) / sampleCount)]
-  const texts = regions > sampleCount ? Array.from({ length: sampleCount }, (_, at) => sampleAt(at)) : Object.values(sums)
+  const texts =
+    regions > sampleCount ? Array.from({ length: sampleCount }, (_, at) => sampleAt(at)) : Object.values(sums)
   const memory = texts.reduce((sum, text) => sum + (text ? overhead.string + text.length : 0), 0)
   return Math.round(memory * Math.max(1, regions / sampleCount))
 }

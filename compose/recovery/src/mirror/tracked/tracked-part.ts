@@ -66,7 +66,10 @@ export class TrackedPart {
     this.extent = 'content'
     this.#losses = { count: this.#losses.count + 1, isInRound: true }
     if (this.#losses.count >= lossesMax && this.obstacle === '')
-      this.giveUp("the kernel's events keep getting lost, as with other programs that write much to the same disk", lossBreak)
+      this.giveUp(
+        "the kernel's events keep getting lost, as with other programs that write much to the same disk",
+        lossBreak,
+      )
     return undefined
   }
 
