@@ -27,7 +27,7 @@ export const mirrorBugs: Record<string, PlantedBug> = {
   },
   'a pass trusts a stamp without a flush': {
     file: 'recovery/src/trees/settled-stamps.ts',
-    find: 'await flush(top, ended)',
+    find: 'await flushListed(top, ended)',
     replace: 'ended',
   },
   'a round does not wait for a synchronous write': {
