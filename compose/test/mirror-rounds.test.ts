@@ -132,6 +132,17 @@ describe('the rounds of a mirror', () => {
     })
   })
 
+  it('count as the first copy only until the mirror is complete', async () => {
+    const states = new Set<boolean>()
+    pair.links.onSend = (bytes) => void (bytes > 10_000 && states.add(pair.sender.isSendingFirstCopy))
+    await goodRound()
+    assert.deepEqual([...states], [true])
+    states.clear()
+    changeBlocks(50)
+    await goodRound()
+    assert.deepEqual([...states], [false])
+  })
+
   it('continue a first copy that was interrupted', async () => {
     pair.links.byteLimit = 3e6
     assert.equal((await pair.round()).confirmed, undefined)

@@ -3,9 +3,11 @@ import assert from 'node:assert/strict'
 import { hash, randomBytes } from 'node:crypto'
 import fs from 'node:fs'
 import { dirname, relative } from 'node:path'
+import { mock } from 'node:test'
 import { currentMirror, dataUnit } from 'registry/ownership'
 import { dataIdentityOf } from 'rollcall-recovery/data/data-identities'
 import { dataItemsOf } from 'rollcall-recovery/data/data-items'
+import { MirrorSender } from 'rollcall-recovery/mirror/mirror-sender'
 import { assertMentions } from '../../test/mentions.ts'
 import { put, read } from './file-site.ts'
 import { site, UnitBench } from './unit-bench.ts'
@@ -44,6 +46,27 @@ describe('the mirror of a unit', function () {
     await loseOwner()
     assert.equal(bench.stored, 'recent recent')
     assert.ok((await ownership()).takeovers[0]!.loss < 26_000)
+  })
+
+  it('lets only the first backup wait for the first copy', async () => {
+    await bench.apply(site())
+    await bench.untilRoles('host1 host2 armed')
+    let isCopying = true
+    let uploads = 0
+    const getter = mock.getter(MirrorSender.prototype, 'isSendingFirstCopy', () => isCopying)
+    using _ = { [Symbol.dispose]: () => getter.mock.restore() }
+    bench.restic.intercept = (call) => {
+      if (call.startsWith('upload')) uploads++
+    }
+    await bench.advance(2 * minute)
+    assert.equal(uploads, 0)
+    isCopying = false
+    await bench.advance(minute)
+    const firstUploads = uploads
+    assert.ok(firstUploads > 0)
+    isCopying = true
+    await bench.advance(20 * minute)
+    assert.equal(uploads, 2 * firstUploads)
   })
 
   describe('after tracking has left out rounds', () => {
