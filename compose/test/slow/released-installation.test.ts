@@ -85,7 +85,8 @@ for (const { commit } of releases) {
         assert.deepEqual({ ...rest, serial: before.serial, changedAt: before.changedAt }, before)
       }
       const { mirror } = await bench.ownership(dataUnit)
-      assert.deepEqual(mirror, { epoch: before.epoch, standby: 'host2', loss: 15_000 })
+      const method = { kind: 'reading', reason: 'this process has no access to trace events' }
+      assert.deepEqual(mirror, { epoch: before.epoch, standby: 'host2', loss: 15_000, method })
       assert.deepEqual(bench.problems, [])
     })
 
