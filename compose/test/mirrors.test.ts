@@ -69,6 +69,21 @@ describe('the mirror of a unit', function () {
     assert.equal(uploads, 2 * firstUploads)
   })
 
+  it('makes the first backup after half an hour of an endless first copy', async () => {
+    await bench.apply(site())
+    await bench.untilRoles('host1 host2 armed')
+    const getter = mock.getter(MirrorSender.prototype, 'isSendingFirstCopy', () => true)
+    using _ = { [Symbol.dispose]: () => getter.mock.restore() }
+    let uploads = 0
+    bench.restic.intercept = (call) => {
+      if (call.startsWith('upload')) uploads++
+    }
+    await bench.advance(28 * minute)
+    assert.equal(uploads, 0)
+    await bench.advance(3 * minute)
+    assert.ok(uploads > 0)
+  })
+
   describe('after tracking has left out rounds', () => {
     beforeEach(async () => {
       await bench.protect()

@@ -21,6 +21,8 @@ import { dueRunsOf } from './due-runs.ts'
 import { StretchedIntervals } from './stretched-intervals.ts'
 
 const probeInterval: Millis = 30_000
+/** On a slow link, the first copy may never end. */
+const firstCopyWaitMax: Millis = 1_800_000
 const recentUpload: Millis = 120_000
 
 export class Scheduler {
@@ -100,8 +102,11 @@ export class Scheduler {
     const idle = this.#uploads.filter(({ project, target, job }) =>
       pending.every((each) => each.project !== project || each.target !== target || each.job.interval !== job.interval),
     )
-    const awaitsMirror = ({ project, key, isFurtherTarget }: UploadTask): boolean =>
-      !isFurtherTarget && this.#history.stateOf(key).at === 0 && isSendingFirstCopy(project)
+    const awaitsMirror = ({ project, key, isFurtherTarget }: UploadTask): boolean => {
+      const { at, since } = this.#history.stateOf(key)
+      const hasWaited = Math.abs(this.#context.now() - since) > firstCopyWaitMax
+      return !isFurtherTarget && at === 0 && !hasWaited && isSendingFirstCopy(project)
+    }
     const released = idle.filter((task) => !this.intervals.holdsBack(task) && !awaitsMirror(task))
     const runs = dueRunsOf(released, this.#history, this.#context.now(), (task) => this.intervals.extensionOf(task))
     const started: Promise<unknown>[] = runs.map(({ tasks, due }) => this.#runs.start(tasks, { due }).ended)
