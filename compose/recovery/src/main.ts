@@ -22,6 +22,7 @@ import { messageOf } from 'rollcall-core/model/errors'
 import { createHelper, type Helper, startHelper } from 'rollcall-core/protocol/helper-container'
 import { kernelFences } from './failover/fence.ts'
 import { openHeartbeatLink } from './failover/heartbeats.ts'
+import { relayConnections } from './helper/connection-relay.ts'
 import { serveRecovery } from './helper/serve-recovery.ts'
 import { standardChannel } from './helper/standard-channel.ts'
 import { historyPort } from './histories/history-protocol.ts'
@@ -50,6 +51,7 @@ const tickInterval = 250
 
 async function main(): Promise<void> {
   const [command = '', socket, knownHost] = process.argv.slice(2)
+  if (command === 'forward') return relayConnections(process.stdin, process.stdout)
   const files = new RecoveryFiles(root)
   if (command === 'shutdown') return askProcess({ files, host: 'this host' }, 'handOver')
   if (!['run', 'work', 'serve', 'update', 'clean'].includes(command) || socket === undefined)

@@ -64,12 +64,7 @@ type Fields = Partial<Record<string, unknown>>
 
 /** Undefined if the value is damaged or has a newer format. */
 export function parseDeployment(project: string, value: string): DeploymentShape | undefined {
-  let stored: Fields
-  try {
-    stored = fieldsOf(JSON.parse(value))
-  } catch {
-    return undefined
-  }
+  const stored = storedFields(value)
   const Action = actions.find((each) => each === stored.Action)
   const Result = results.find((each) => each === stored.Result)
   const StartedAt = timeOf(stored.StartedAt)
@@ -95,9 +90,18 @@ const images = (stored: unknown): ImagePlacementShape[] =>
     return { Image: line(Image), ImageID: line(ImageID, 12), Hosts: listOf(Hosts, 200, (host) => line(host)) }
   })
 
-const fieldsOf = (value: unknown): Fields => (typeof value === 'object' ? { ...value } : {})
+/** No fields if the text is not JSON. */
+export function storedFields(text: string): Fields {
+  try {
+    return fieldsOf(JSON.parse(text))
+  } catch {
+    return {}
+  }
+}
 
-const listOf = <T>(value: unknown, max: number, parse: (item: unknown) => T): T[] =>
+export const fieldsOf = (value: unknown): Fields => (typeof value === 'object' ? { ...value } : {})
+
+export const listOf = <T>(value: unknown, max: number, parse: (item: unknown) => T): T[] =>
   Array.isArray(value) ? value.slice(0, max).map(parse) : []
 
 /** Text without control characters and without marks that change the direction of writing. */

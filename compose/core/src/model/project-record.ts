@@ -88,6 +88,19 @@ export interface CopiedData extends Omit<DataPlace, 'path'> {
   successor: DataPlace
 }
 
+/** A project that `clone` has started from the data of another project. */
+export interface CloneRecord {
+  source: string
+  /** Where the clone began; '' until the host is chosen. */
+  host: string
+  /** While this is set, only `clone` creates containers, and the project gets no revision, backup, standby or schedule. */
+  isIsolated: boolean
+  /** The time of the data. Undefined while the clone is unfinished, or is being deleted. */
+  at?: Millis | undefined
+  /** Whether `backup test` has made the clone. */
+  isTest?: boolean | undefined
+}
+
 export type RecordedContainer = Pick<ContainerSummary, 'Id' | 'Names' | 'Image' | 'Created' | 'Labels'> & {
   host: string
 }
@@ -107,6 +120,7 @@ export interface ProjectRecord {
   move?: MoveRecord
   /** While this is set, only `restore` may change the project. */
   restore?: RestoreRecord
+  clone?: CloneRecord
   /** From `x-rollcall.data` at the last deployment. */
   dataModes?: DataModes | undefined
   /** By the name of the repository. */

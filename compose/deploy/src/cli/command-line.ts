@@ -53,25 +53,38 @@ export function parseCommandLine(words: readonly string[]): CommandLine {
   return { command, args, help, config }
 }
 
+interface ParsedOperands {
+  operands: string[]
+  flags: Set<string>
+  /** The last value of each option. */
+  values: Partial<Record<string, string>>
+  /** All values of each option. */
+  lists: Partial<Record<string, string[]>>
+}
+
 /** Separates a command's operands from its options. `-y` is short for `--yes`. @param valued the options that have a value */
 export function parseOperands(
   command: Command,
   args: readonly string[],
   known: readonly string[] = ['yes'],
   valued: readonly string[] = [],
-): { operands: string[]; flags: Set<string>; values: Partial<Record<string, string>> } {
+): ParsedOperands {
   const operands: string[] = []
   const flags = new Set<string>()
   const values: Record<string, string> = Object.create(null)
+  const lists: Record<string, string[]> = Object.create(null)
   const rest = [...args]
   for (let word = rest.shift(); word !== undefined; word = rest.shift()) {
     const [, name = '', inline] = /^--([^=]+)(?:=(.*))?$/s.exec(word === '-y' ? '--yes' : word) ?? []
     if (!word.startsWith('-')) operands.push(word)
     else if (known.includes(name) && inline === undefined) flags.add(name)
     else if (!valued.includes(name)) throw new UsageError(`${command} has no option "${word}"`)
-    else values[name] = inline ?? rest.shift() ?? ''
+    else {
+      values[name] = inline ?? rest.shift() ?? ''
+      lists[name] = [...(lists[name] ?? []), values[name]]
+    }
     if (values[name] === '' || values[name]?.startsWith('--'))
       throw new UsageError(`the option --${name} requires a value`)
   }
-  return { operands, flags, values }
+  return { operands, flags, values, lists }
 }

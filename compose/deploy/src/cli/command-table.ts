@@ -121,7 +121,7 @@ Changes data only with --with-data, and never repeats a migration.`,
   ],
   backup: [
     'COMMAND',
-    'Make, list and delete backups of the data of services',
+    'Make, list, test and delete backups of the data of services',
     `To turn backups on, add "x-rollcall: {backup: 1h}" to the project's Compose file, and run
 "docker rollcall compose up -d". A project with "x-rollcall: {failover: true}" has backups already.`,
   ],
@@ -135,6 +135,20 @@ Changes data only with --with-data, and never repeats a migration.`,
   --to DIRECTORY    Only fetch the files of one service into a new directory on this machine
   -y, --yes         Do not ask for confirmation`,
     'Keeps the present data under another name. If the command is interrupted, run it again.',
+  ],
+  clone: [
+    '[--yes] [--at TIME] [--set-aside] [--host HOST] [--publish SERVICE:PORT] [--replace] [--end-isolation] PROJECT NAME [SERVICE...]',
+    'Start a backup as a new, isolated project',
+    `Options:
+  --at TIME                 Use the newest backup up to this time, as in "restore". Default: make a backup first
+  --set-aside               Use a copy of the data that a takeover or a restore has set aside
+  --host HOST               Run the clone on this host. Default: a host with room
+  --publish SERVICE:PORT    Forward a port to this machine until you press Ctrl-C, also of an existing clone
+  --replace                 Refresh the data of a project that began as a clone, and set its present data aside
+  --end-isolation           Let "compose up" deploy the clone as an ordinary project. Takes only NAME
+  -y, --yes                 With --replace or --end-isolation, do not ask for confirmation`,
+    `The services of a clone reach only each other. Name services to start only those and their dependencies.
+To delete a clone, run "docker rollcall compose -p NAME down -v".`,
   ],
   failover: [
     '[--yes] [--from HOST] [--to HOST] PROJECT [SERVICE]',
@@ -206,6 +220,15 @@ const backupCommands = pagesOf({
   -y, --yes            Do not ask for confirmation
   --allow-data-loss    With --yes, also delete the last backup of a service`,
     'Without --from, deletes the backups from every host, and from every further target that allows deletions.',
+  ],
+  test: [
+    '[--from URL] [--host HOST] PROJECT',
+    'Start the newest backup as a clone, check its services, and delete the clone',
+    `Options:
+  --from URL     Test the backup at this further target. Default: the backup on the hosts
+  --host HOST    Run the clone on this host. Default: a host with room`,
+    `Waits for the health checks, and runs the command in each service's label rollcall.backup.test.
+Records the result for "status", and exits with status 1 if the test fails.`,
   ],
   password: [
     '[--all] [--replace] [--yes]',

@@ -14,6 +14,7 @@ import { openCluster } from './access/open-cluster.ts'
 import { registryThrough } from './access/registry-client.ts'
 import { serve } from './access/serve.ts'
 import { pluginDirectory } from './access/settings.ts'
+import { clone } from './clones/clone.ts'
 import type { Command } from './command-table.ts'
 import { abandon } from './commands/abandon.ts'
 import { backup } from './commands/backup.ts'
@@ -47,6 +48,7 @@ export const clusterCommands = {
   notify,
   backup,
   restore,
+  clone,
   failover,
   protect,
   move,

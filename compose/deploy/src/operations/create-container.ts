@@ -3,11 +3,14 @@
 import { createWithNetworks, injectFiles } from 'rollcall-core/engine/container-creation'
 import type { ContainerOnHost, Host } from 'rollcall-core/engine/hosts'
 import type { ContainerRequest, CreatedContainer } from 'rollcall-core/model/docker-shapes'
+import { Refusal } from 'rollcall-core/model/errors'
 import { unitsWith } from 'rollcall-core/model/failover/failover-records'
 import { serviceRecordIn } from 'rollcall-core/model/observed-record'
 import { bindFollowingPorts } from 'rollcall-core/model/placement/following-ports'
 import type { ContainerSpecification } from 'rollcall-core/model/revision'
 import { identityOfSpecification } from 'rollcall-core/model/revision'
+import { isolationObstacle } from '../model/clones/clone-refusals.ts'
+import { isIsolated } from '../model/clones/isolation.ts'
 import { keepProtection } from '../model/protection/kept-protection.ts'
 import type { Predecessor } from '../resources/networks/inheritance.ts'
 import { type NewContainer, replicaLabel } from '../resources/networks/networks.ts'
@@ -29,6 +32,8 @@ export function createOn(
   container: NewContainer,
 ): Promise<CreatedContainer> {
   const { request } = container
+  const { name, record } = deployment.state
+  if (record.clone?.isIsolated && !isIsolated(request, name)) throw new Refusal(isolationObstacle(name, record.clone))
   bindFollowingPorts(request)
   return queues.run(host, async () => {
     await deployment.failover.beforeCreation(host, request)

@@ -13,6 +13,8 @@ interface MeasuredLoad extends ClusterLoad {
   units: Workload[]
   /** Whether each host runs. */
   isComplete: boolean
+  /** The bytes that the largest running container of a service uses. Undefined if no host has measured one. */
+  memoryOf(project: string, service: string): number | undefined
 }
 
 type Samples = ReadonlyMap<string, HostResources | undefined>
@@ -49,6 +51,12 @@ export async function readClusterLoad({ hosts, records, registry }: Resources): 
     projects,
     units,
     isComplete: running.length === hosts.all.length,
+    memoryOf(project, service) {
+      const readings = [...samples.values()]
+        .flatMap((sample) => sample?.Containers ?? [])
+        .flatMap((each) => (each.Project === project && each.Service === service && each.Running && each.Memory) || [])
+      return readings.length > 0 ? Math.max(...readings) : undefined
+    },
   }
 }
 

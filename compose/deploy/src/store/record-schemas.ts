@@ -96,9 +96,18 @@ const restore = z.object({
   services: z.optional(texts),
   moments: z.optional(texts),
   revision: z.optional(z.int()),
+  cloneOf: z.optional(dockerName),
   started: z.optional(texts),
   created: texts,
   stopped: z.record(containerId, z.object({ wasRunning: z.boolean() })),
+})
+
+const clone = z.object({
+  source: dockerName,
+  host: text,
+  isIsolated: z.boolean(),
+  at: z.optional(z.number()),
+  isTest: z.optional(z.boolean()),
 })
 
 export const projectSchema = (project: string): z.ZodMiniType =>
@@ -121,6 +130,7 @@ export const projectSchema = (project: string): z.ZodMiniType =>
     outdatedContainers: z.optional(z.record(containerId, text)),
     move: z.optional(z.lazy(() => moveSchema(project))),
     restore: z.optional(restore),
+    clone: z.optional(clone),
     dataModes: z.optional(textMap),
     backups: z.optional(z.record(text, assignment)),
     keepBackups: z.optional(z.number().check(z.positive())),

@@ -53,7 +53,7 @@ export function leftoverOperations(context: RecoveryContext) {
     async listLeftovers(search: LeftoverSearch): Promise<Leftover[]> {
       const leftovers: Leftover[] = []
       const { unproven } = new MirrorRecords(files, search.project).oldData
-      for (const { kind, name, path } of await locate(context, search)) {
+      for (const { kind, name, path } of await locateLeftovers(context, search)) {
         const id = unproven.includes(path) ? '' : placeIdentityOf(root, path)
         leftovers.push({ kind, name, size: await diskUsage(root + path, []), id })
       }
@@ -67,7 +67,7 @@ export function leftoverOperations(context: RecoveryContext) {
       name: string,
       checkedIds?: readonly string[] | null,
     ): Promise<boolean> {
-      const found = (await locate(context, search)).find((each) => each.name === name)
+      const found = (await locateLeftovers(context, search)).find((each) => each.name === name)
       const [set] = found?.kind === 'repository' ? dataSetsIn(search.project, [posix.basename(name)]) : []
       if (set) return removeRepository(context, set, checkedIds ?? [])
       if (found) await (found.kind === 'volume' ? engine.volumes.remove(name) : removePaths([root + found.path]))
@@ -77,7 +77,7 @@ export function leftoverOperations(context: RecoveryContext) {
 }
 
 /** Leaves out the data that a container mounts. Touches no network mount. */
-async function locate(
+export async function locateLeftovers(
   context: RecoveryContext,
   { project, paths, includesRepositories, modes }: LeftoverSearch,
 ): Promise<Located[]> {

@@ -20,6 +20,7 @@ import type { Repository } from '../restic/restic.ts'
 import { removePaths, runProgram } from '../system/programs.ts'
 import { copySelinuxLabel } from '../system/selinux-labels.ts'
 import { manifestEntryOf, manifestPartIn, manifestsFile } from './backed-up-manifests.ts'
+import { isIsolatedClone } from './clone-markers.ts'
 import { inheritIdentity } from './data-identities.ts'
 import { type DataItem, rootOwnerOf, runningUserOf } from './data-items.ts'
 import { movedItemOf, prepareSettingAside } from './old-data.ts'
@@ -55,53 +56,37 @@ export class RestoredData {
     snapshot: Snapshot,
     items: readonly DownloadedItem[],
   ): Promise<void> {
-    const { root, host, restic } = this.#context
+    const { host, restic } = this.#context
     const rootOwner = await rootOwnerOf(this.#context)
     if (rootOwner !== snapshot.rootOwner)
       throw new Error(
         `${host} maps users differently (userns-remap) than the host of the backup, so the service would not own its files. Choose another host with --host`,
       )
     const stagings = new Map<DownloadedItem, string>()
-    for (const item of items)
-      stagings.set(
-        item,
-        this.#outerOf(item)?.staging ?? (await this.#createStaging(project, item, Number(rootOwner.split('.')[1]))),
-      )
+    for (const item of items) stagings.set(item, await this.#stagingOf(project, item))
     await requireSpace(this.#context, items, ({ name }) => snapshot.sizes[name] ?? 0)
     for (const [item, staging] of stagings) {
-      const { name, place, title, subpath = '' } = item
-      const target = `${root}${staging}/download`
-      await removePaths([target])
-      await restic.download(repository, snapshot.id, name, target)
-      const downloaded = pathInside(onlyEntryOf(target, title), subpath)
-      if (!fs.existsSync(downloaded)) {
-        if (place.type === 'file') throw new Error(`the backup lacks ${title}. Choose another backup with --at`)
-        fs.mkdirSync(downloaded)
-      }
-      await copySelinuxLabel(root + place.path, downloaded)
-      const outer = this.#outerOf(item)
-      if (outer) {
-        const replaced = pathInside(root + stagedPathOf(outer), place.path.slice(outer.to.length))
-        await removePaths([replaced])
-        fs.renameSync(downloaded, replaced)
-      } else {
-        const manifest = snapshot.hasManifests ? manifestEntryOf(project, item) : undefined
-        const part =
-          manifest && manifestPartIn(await restic.read(repository, snapshot.id, manifestsFile), name, subpath)
-        const moved = {
-          ...movedItemOf(item, staging),
-          isFile: fs.statSync(downloaded).isFile(),
-          ...(part && { manifests: { from: manifest, to: manifest } }),
-        }
-        if (moved.isFile) fs.mkdirSync(`${root}${staging}/data`)
-        fs.renameSync(downloaded, root + stagedPathOf(moved))
-        fs.writeFileSync(`${root}${staging}/verified`, JSON.stringify(part ?? null))
-        this.#downloads.set(place.path, { item, moved })
-      }
-      await runProgram(['sync', '--file-system', root + staging])
+      const { name, subpath = '' } = item
+      const manifest = snapshot.hasManifests && !this.#outerOf(item) ? manifestEntryOf(project, item) : undefined
+      const part = manifest && manifestPartIn(await restic.read(repository, snapshot.id, manifestsFile), name, subpath)
+      await this.#receive(item, staging, (target) => restic.download(repository, snapshot.id, name, target), part && { manifest, part })
       const origin = snapshot.data?.[name]
-      this.#origins.set(place.path, { item, id: origin?.key === dataKeyOf(item) ? origin.id : '' })
+      this.#origins.set(item.place.path, { item, id: origin?.key === dataKeyOf(item) ? origin.id : '' })
     }
+  }
+
+  /** Like `download`, from a file or directory of this host. @param size of the original */
+  async copy(project: string, item: DownloadedItem, original: string, size: number): Promise<void> {
+    const { root } = this.#context
+    const staging = await this.#stagingOf(project, item)
+    await requireSpace(this.#context, [item], () => size)
+    await this.#receive(item, staging, async (target) => {
+      fs.mkdirSync(target)
+      await runProgram(['cp', '--archive', '--reflink=auto', '--', root + original, `${target}/data`])
+      // After a handover, the old data can become the next mirror.
+      if (!fs.existsSync(root + original)) throw new Error(`${original} was removed or renamed during its copy`)
+    })
+    this.#origins.set(item.place.path, { item, id: '' })
   }
 
   /** Call after `swap`, for the mounts without a download of their own. Creates the missing directories. @param mounts `id` is set for restored data */
@@ -116,7 +101,7 @@ export class RestoredData {
         fs.mkdirSync(root + path, { recursive: true })
         fs.chownSync(root + path, user || -1, group || -1)
       }
-      if (id !== undefined) inheritIdentity(this.#context, item, { id, isNew: false })
+      if (id !== undefined) this.#noteIdentity(project, item, id)
     }
   }
 
@@ -145,7 +130,7 @@ export class RestoredData {
       )
     )
       throw new Error('the downloaded backup has vanished')
-    for (const { item, id } of this.#origins.values()) inheritIdentity(this.#context, item, { id, isNew: false })
+    for (const { item, id } of this.#origins.values()) this.#noteIdentity(project, item, id)
     files.setSwapping(project, false)
     await this.discard()
     const emptyDirectories = emptyDirectoriesOf(
@@ -161,6 +146,54 @@ export class RestoredData {
     this.#origins.clear()
     this.#stagings.clear()
     this.#downloads.clear()
+  }
+
+  /** @param fetch writes one file or directory into a new directory @param deployed describes the deployed files in the data */
+  async #receive(
+    item: DownloadedItem,
+    staging: string,
+    fetch: (directory: string) => Promise<unknown>,
+    deployed?: { manifest: NonNullable<MovedItem['manifests']>['from']; part: unknown },
+  ): Promise<void> {
+    const { root } = this.#context
+    const { place, title, subpath = '' } = item
+    const target = `${root}${staging}/download`
+    await removePaths([target])
+    await fetch(target)
+    const downloaded = pathInside(onlyEntryOf(target, title), subpath)
+    if (!fs.existsSync(downloaded)) {
+      if (place.type === 'file') throw new Error(`the backup lacks ${title}. Choose another backup with --at`)
+      fs.mkdirSync(downloaded)
+    }
+    await copySelinuxLabel(root + place.path, downloaded)
+    const outer = this.#outerOf(item)
+    if (outer) {
+      const replaced = pathInside(root + stagedPathOf(outer), place.path.slice(outer.to.length))
+      await removePaths([replaced])
+      fs.renameSync(downloaded, replaced)
+    } else {
+      const moved = {
+        ...movedItemOf(item, staging),
+        isFile: fs.statSync(downloaded).isFile(),
+        ...(deployed && { manifests: { from: deployed.manifest, to: deployed.manifest } }),
+      }
+      if (moved.isFile) fs.mkdirSync(`${root}${staging}/data`)
+      fs.renameSync(downloaded, root + stagedPathOf(moved))
+      fs.writeFileSync(`${root}${staging}/verified`, JSON.stringify(deployed?.part ?? null))
+      this.#downloads.set(place.path, { item, moved })
+    }
+    await runProgram(['sync', '--file-system', root + staging])
+  }
+
+  async #stagingOf(project: string, item: DataItem): Promise<string> {
+    const outer = this.#outerOf(item)
+    if (outer) return outer.staging
+    return this.#createStaging(project, item, Number((await rootOwnerOf(this.#context)).split('.')[1]))
+  }
+
+  /** An isolated clone has no backups, and must leave nothing behind. */
+  #noteIdentity(project: string, item: DataItem, id: string): void {
+    if (!isIsolatedClone(this.#context.root, project)) inheritIdentity(this.#context, item, { id, isNew: false })
   }
 
   /** The name is the same for each attempt, so that the download of a killed restore does not stay. */

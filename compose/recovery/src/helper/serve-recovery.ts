@@ -69,12 +69,14 @@ import { removalOperations } from '../upkeep/backup-removal.ts'
 import { saveKeepFor } from '../upkeep/project-retention.ts'
 import { repositoryBytes } from '../upkeep/project-size.ts'
 import { ReadLocks } from '../upkeep/read-locks.ts'
+import { cloneOperations } from './clone-operations.ts'
 
 export type RecoveryOperations = ReturnType<typeof planOperations> &
   ReturnType<typeof restoreOperations> &
   ReturnType<typeof removalOperations> &
   ReturnType<typeof reencryptionOperations> &
-  ReturnType<typeof leftoverOperations>
+  ReturnType<typeof leftoverOperations> &
+  ReturnType<typeof cloneOperations>
 
 /** Starts and stops the recovery process of this host. */
 interface ProcessControl {
@@ -99,6 +101,7 @@ export async function serveRecovery(
     ...removalOperations(context),
     ...reencryptionOperations(context),
     ...leftoverOperations(context),
+    ...cloneOperations(context, restored),
   }
   const withProgress = async (request: CallRequest): Promise<Reply> => {
     const reply = dispatch(operations, request)
@@ -270,17 +273,18 @@ function restoreOperations(
     locate: (containers: readonly MountList[], volumes: readonly InspectedVolume[]) =>
       dataItemsOf(context, containers, volumes),
     users: async (items: readonly DataItem[]) => usersOf(context, await engine.containers.list({}), items),
-    download: async (source: BackupSource, set: DataSet, snapshot: Snapshot, items: readonly DownloadedItem[]) =>
-      restored.download(set.project, await locks.open(source, set), snapshot, items),
+    /** @param project the project that gets the data */
+    download: async (source: BackupSource, set: DataSet, snapshot: Snapshot, items: readonly DownloadedItem[], project: string = set.project) =>
+      restored.download(project, await locks.open(source, set), snapshot, items),
     /** Stores a read-only mount of the backup among the contents of the project's revisions. @param path in the project */
-    async downloadFiles(source: BackupSource, set: DataSet, id: string, path: string) {
-      const directory = `${files.folder('downloads')}/${set.project}`
+    async downloadFiles(source: BackupSource, set: DataSet, id: string, path: string, project: string = set.project) {
+      const directory = `${files.folder('downloads')}/${project}`
       await removePaths([directory])
       try {
         await restic.download(await locks.open(source, set), id, filesDirectoryOf(path), directory)
         return await keepDownloadedMount(
           context.root,
-          set.project,
+          project,
           onlyEntryOf(directory, path).slice(context.root.length),
         )
       } finally {

@@ -71,6 +71,8 @@ export interface RestoreRecord {
   moments?: string[] | undefined
   /** The revision, if the restore is part of a rollback. */
   revision?: number | undefined
+  /** The project that has the data, if the restore is part of `clone`. */
+  cloneOf?: string | undefined
   /** The names of the containers that run afterwards. */
   started?: string[] | undefined
   /** The time of the backup, as `--at` takes it. */
@@ -81,7 +83,11 @@ export interface RestoreRecord {
   stopped: Record<string, { restartPolicy: unknown; wasRunning: boolean }>
 }
 
-export function unfinishedRestore(project: string, { service, at, host, revision }: RestoreRecord): Refusal {
+export function unfinishedRestore(project: string, { service, at, host, revision, cloneOf }: RestoreRecord): Refusal {
+  if (cloneOf !== undefined)
+    return new Refusal(
+      `the data of ${project} may be incomplete, because \`docker rollcall clone\` was interrupted. Do not start its containers. Run that command again, with the projects ${cloneOf} and ${project}.`,
+    )
   const command =
     revision !== undefined
       ? `rollback --with-data ${project} ${revision}`

@@ -2,6 +2,7 @@
 import type { Cluster } from '../../engine/cluster.ts'
 import { RecoveryHosts } from '../../resources/backups/recovery-hosts.ts'
 import { resourcesOf } from '../../resources/resources.ts'
+import { backupTest } from '../clones/backup-test.ts'
 import { UsageError } from '../command-line.ts'
 import { backupTarget } from './backup-target.ts'
 import { list } from './backups/backup-ls.ts'
@@ -23,11 +24,12 @@ export async function backup(
     list,
     rm: removeBackups,
     remove: removeBackups,
+    test: backupTest,
     password: backupPassword,
     target: backupTarget,
   }
   if (!Object.hasOwn(actions, action))
-    throw new UsageError(`backup requires now, ls, rm, password or target${action && `, and received "${action}"`}`)
+    throw new UsageError(`backup requires now, ls, rm, test, password or target${action && `, and received "${action}"`}`)
   await using recovery = new RecoveryHosts(resources)
   return await actions[action as keyof typeof actions](resources, recovery, args)
 }

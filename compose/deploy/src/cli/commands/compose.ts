@@ -16,6 +16,7 @@ import type { ProxyContext } from '../../proxy/call.ts'
 import { runDocker } from '../../proxy/docker-cli.ts'
 import type { CommandKind } from '../../proxy/job-view.ts'
 import { createProxy, type DockerProxy } from '../../proxy/proxy.ts'
+import { downClone } from '../clones/clone-down.ts'
 import { adviseAfterUp, type FormerProject, formerProjectOf } from '../sites/site-advice.ts'
 import { warnOfDangers } from '../warnings/dangers.ts'
 import { localImageAdvice } from '../warnings/local-images.ts'
@@ -141,7 +142,9 @@ export async function runCommand(
   // The other commands also work with only a project name.
   const local = await reading?.catch((error) => (creates ? Promise.reject(error) : undefined))
   const projectName = parsed.options.get('project-name')?.at(-1) ?? process.env.COMPOSE_PROJECT_NAME
-  if (local === undefined && projectName && command === 'down' && !isSet(parsed, 'dry-run'))
+  const isDown = command === 'down' && !isSet(parsed, 'dry-run')
+  if (isDown && (await downClone(context, local?.project.name ?? projectName, parsed))) return 0
+  if (local === undefined && projectName && isDown)
     await deployments.change(projectName, (deployment) => reviewRemoval(context, deployment, undefined, parsed))
   if (local === undefined) return run()
   if (isSet(parsed, 'dry-run')) return dryRun(context, parsed, local, run)

@@ -56,7 +56,8 @@ export async function restore(cluster: Cluster, args: string[], resources = reso
   const { state, backups } = deployment
   try {
     const unfinished = state.record.restore
-    if (unfinished && (unfinished.service !== (service ?? wholeProject) || unfinished.revision !== undefined))
+    const isOfOtherCommand = (unfinished?.revision ?? unfinished?.cloneOf) !== undefined
+    if (unfinished && (unfinished.service !== (service ?? wholeProject) || isOfOtherCommand))
       throw unfinishedRestore(project, unfinished)
     deployment.requireUnambiguous(service === undefined ? undefined : [service])
     const host =

@@ -6,6 +6,7 @@ export const serviceLabels: readonly string[] = [
   'rollcall.data',
   'rollcall.backup',
   'rollcall.backup.max-pause',
+  'rollcall.backup.test',
   'rollcall.failover',
   'rollcall.max-data-loss',
   'rollcall.interchangeable',
@@ -21,6 +22,7 @@ export const serviceLabels: readonly string[] = [
 export const ownLabels: readonly string[] = [
   'rollcall.addresses.inherited',
   'rollcall.addresses.predecessor',
+  'rollcall.clone',
   'rollcall.dns',
   'rollcall.files',
   'rollcall.finished',

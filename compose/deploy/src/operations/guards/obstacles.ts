@@ -3,13 +3,14 @@
  * that has always had a fault keeps deploying. A guard sends no request unless the command adds something.
  */
 import type { Resources } from '../../resources/resources.ts'
+import { cloneObstacles } from './cloned-data.ts'
 import type { CreationPlan } from './creation-plan.ts'
 import { loweredProtectionObstacles } from './lowered-protection.ts'
 import { publicPortObstacles } from './public-ports.ts'
 import { rejectedLabelObstacles } from './rejected-labels.ts'
 import { type ClaimingProject, siteConflictObstacles } from './site-conflicts.ts'
 
-const guards = [rejectedLabelObstacles, publicPortObstacles, loweredProtectionObstacles]
+const guards = [cloneObstacles, rejectedLabelObstacles, publicPortObstacles, loweredProtectionObstacles]
 
 /** Changes nothing, but reserves the new sites and names of a locked project. */
 export async function safetyObstacles(

@@ -50,7 +50,7 @@ export function checkOwnership(input: OwnershipInput): Omit<Placement, 'services
   const { project, directory, services, state, projects, volumes } = input
   const own = [...dataUses(state.name, state.record, volumes), ...copyUses(state)]
   const foreign = [...projects].flatMap(([name, record]) =>
-    name === state.name ? [] : dataUses(name, record, volumes),
+    name === state.name || record.clone?.isIsolated ? [] : dataUses(name, record, volumes),
   )
   const result: Omit<Placement, 'services'> = { conflicts: [], warnings: [] }
   for (const mount of mountsOf(project, directory)) {

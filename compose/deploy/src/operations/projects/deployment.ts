@@ -15,6 +15,7 @@ import { requireCurrentHosts } from '../../store/host-records.ts'
 import { lockProject, type ProjectLock } from '../../store/project-lock.ts'
 import { ProjectBackups } from '../backups/project-backups.ts'
 import { cleanUpAfterUp } from '../cleanup/after-up.ts'
+import { removeUnusedNetwork } from '../clones/clone-removal.ts'
 import { ProjectFailover } from '../failover/project-failover.ts'
 import { JobContainers } from '../jobs/job-containers.ts'
 import { ProjectJobs } from '../jobs/project-jobs.ts'
@@ -118,6 +119,10 @@ export class Deployment extends LockedProject {
   async finish(result: DeploymentResult): Promise<DeploymentOutcome> {
     const containers = containersOf(this.state)
     const warn = (error: unknown): undefined => void this.warn(messageOf(error))
+    if (this.state.record.clone?.isIsolated) {
+      await this.#step('update the record', () => this.observe()).catch(warn)
+      return { isSetUp: true, lacksProtection: false, unprotectedServices: [] }
+    }
     const setUp = await this.#setUp().catch(warn)
     if (setUp) await this.#cleanUp(setUp.observation, result).catch(warn)
 
@@ -148,7 +153,9 @@ export class Deployment extends LockedProject {
   async #cleanUp(observation: Completed<'observation'>, { deployedProject }: DeploymentResult): Promise<void> {
     await this.#step('clean up the files', () => this.#cleanUpFiles(observation))
     await this.#step('update the record', () => this.save())
-    if (deployedProject) await cleanUpAfterUp(this.#resources, this, deployedProject)
+    if (deployedProject === undefined) return
+    await this.#step('remove the isolated network', () => removeUnusedNetwork(this.#resources, this))
+    await cleanUpAfterUp(this.#resources, this, deployedProject)
   }
 
   async #cleanUpFiles(observation: Completed<'observation'>): Promise<void> {

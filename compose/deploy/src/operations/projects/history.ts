@@ -15,6 +15,7 @@ import {
   shownReason,
 } from 'registry/deployments'
 import { messageOf } from 'rollcall-core/model/errors'
+import { inRegistry } from 'rollcall-core/store/in-registry'
 import type { Resources } from '../../resources/resources.ts'
 import { repeatingOnce } from '../../store/records.ts'
 import { userName } from '../../store/user-name.ts'
@@ -73,6 +74,15 @@ export class History {
   /** Compares the project's containers with those at the start. Never fails. */
   async save(): Promise<void> {
     if (this.#action !== undefined || this.#attempts.length > 0) await this.#write(true)
+  }
+
+  /** Deletes the project's whole history, including the entry of this command. */
+  async erase(): Promise<void> {
+    this.#action = undefined
+    this.#attempts.length = 0
+    await this.#writes
+    const { kv } = this.#resources.registry
+    await inRegistry(() => kv.delete(`${historyPrefix}${this.#state.name}/`, { recurse: true }))
   }
 
   #write(hasEnded: boolean): Promise<void> {

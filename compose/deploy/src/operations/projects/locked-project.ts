@@ -27,6 +27,9 @@ import { ProjectClaims } from './project-claims.ts'
 import { type ProjectModel, ProjectPlanner } from './project-planner.ts'
 import { type ProjectState, refreshProject } from './project-state.ts'
 
+/** What reading the backups and the revisions of a project needs. */
+export type ProjectReader = Pick<LockedProject, 'state' | 'recovery' | 'revisionFiles' | 'warn'>
+
 export class LockedProject {
   readonly state: ProjectState
   readonly planner: ProjectPlanner

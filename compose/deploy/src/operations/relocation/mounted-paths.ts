@@ -18,8 +18,8 @@ import type { LockedProject } from '../projects/locked-project.ts'
 import type { ProjectState } from '../projects/project-state.ts'
 
 export function mountsOn(
-  { state }: LockedProject,
-  host: Host,
+  { state }: Pick<LockedProject, 'state'>,
+  host: Pick<Host, 'name'>,
   specification: ContainerSpecification,
   withReadOnlyData: boolean,
 ): MountList {

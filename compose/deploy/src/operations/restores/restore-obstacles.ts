@@ -18,6 +18,7 @@ import type { Original } from '../relocation/original.ts'
 import { NeedsDeployment, type Recreation, specificationsOf } from './recreation.ts'
 import type { RestorePlan, RestoreRequest } from './restore-plan.ts'
 import { formerHostOf, isInPlace, type TargetFacts } from './restore-targets.ts'
+import { changedData } from './restored-items.ts'
 
 const aliveStatus = 1
 
@@ -193,11 +194,11 @@ export async function requireSilent({ registry }: Resources, hosts: readonly str
 export async function usersToStop(
   { state, recovery }: ProjectWithFiles,
   originals: readonly Original[],
-  { restored, recreations }: RestorePlan,
+  plan: RestorePlan,
   further: readonly Original[] = [],
 ): Promise<Original[]> {
   const ids = further.map(({ summary }) => summary.Id)
-  for (const [host, own] of Map.groupBy(restored, (each) => each.host)) {
+  for (const [host, own] of Map.groupBy(changedData(plan), (each) => each.host)) {
     const users = await recovery.call(
       host,
       'users',
@@ -222,7 +223,7 @@ export async function usersToStop(
     summary.Id in (state.record.restore?.stopped ?? {})
   return originalsInStartOrder(
     originals.filter(
-      (each) => isAffected(each) && !recreations.some(({ services }) => services.has(each.identity.service)),
+      (each) => isAffected(each) && !plan.recreations.some(({ services }) => services.has(each.identity.service)),
     ),
   )
 }

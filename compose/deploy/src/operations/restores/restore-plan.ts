@@ -9,6 +9,7 @@ import { messageOf, Refusal } from 'rollcall-core/model/errors'
 import type { RunState } from 'rollcall-core/model/jobs/finished-jobs'
 import { union } from 'rollcall-core/model/lists'
 import type { RecordedContainer } from 'rollcall-core/model/project-record'
+import type { SetAsideData } from 'rollcall-recovery/helper/clone-operations'
 import { likeliestFirst } from '../../model/backups/backup-arrivals.ts'
 import { chooseBackups } from '../../model/backups/backup-choice.ts'
 import { listBackups } from '../../resources/backups/backup-list.ts'
@@ -53,10 +54,18 @@ export interface RestoreRequest {
   host?: Host | undefined
 }
 
+/** Data that gets its content from a copy that was set aside on the same host. */
+export interface CopiedItem extends LocatedData {
+  setAside: SetAsideData
+}
+
 export interface RestorePlan {
+  /** The project that has the backups, if that is another project. */
+  cloneOf?: string
   /** Undefined for the whole project. */
   service: string | undefined
   restored: RestoredItem[]
+  copies: CopiedItem[]
   /** The data of the services that no backup has. */
   lacked: LocatedData[]
   /** The data that stays, because it is no longer disposable, and its backup is empty. */
@@ -197,22 +206,25 @@ export async function planData(
       ![...restored, ...spared].some((each) => each.item === item) && !services.every((name) => dropped.includes(name)),
   )
   const notes = dropped.map((name) => `${name} has no backup, and is not created.`)
-  return {
-    service: undefined,
-    at: choice.at,
-    restored,
-    lacked,
-    spared,
-    shared,
-    recreations,
-    notes,
-    stopped: [],
-    volumes,
-    networks: [],
-    replaced: [],
-    started: [],
-    heldJobs: new Map(),
-    hostnames: new Map(),
-    highestEpoch: 0,
-  }
+  return { ...emptyPlan(choice.at), restored, lacked, spared, shared, recreations, notes, volumes }
 }
+
+export const emptyPlan = (at: Millis | undefined): RestorePlan => ({
+  service: undefined,
+  at,
+  restored: [],
+  copies: [],
+  lacked: [],
+  spared: [],
+  shared: [],
+  recreations: [],
+  notes: [],
+  stopped: [],
+  volumes: [],
+  networks: [],
+  replaced: [],
+  started: [],
+  heldJobs: new Map(),
+  hostnames: new Map(),
+  highestEpoch: 0,
+})

@@ -8,12 +8,12 @@ import { isOtherData } from '../../model/backups/backup-choice.ts'
 import type { ProjectState } from '../projects/project-state.ts'
 import { lacksContent } from './marked-data.ts'
 import type { RestorePlan } from './restore-plan.ts'
-import type { LocatedData, RestoredItem } from './restored-items.ts'
+import { changedData, type LocatedData, type RestoredItem } from './restored-items.ts'
 
 const titlesOf = (data: readonly LocatedData[]): string =>
   listOf(data.map(({ title, dataHost }) => (dataHost ? `${title} on ${dataHost}` : title)))
 
-export const restoredHosts = ({ restored }: RestorePlan): string[] => union(restored.map(({ host }) => host.name))
+export const restoredHosts = (plan: RestorePlan): string[] => union(changedData(plan).map(({ host }) => host.name))
 
 /** Oldest first. */
 export const restoredTimes = ({ restored }: RestorePlan): Millis[] =>
@@ -113,8 +113,8 @@ function modeLines({ restored, spared, shared }: RestorePlan): string[] {
   ]
 }
 
-export function keptLines({ restored }: RestorePlan): string[] {
-  const kept = restored.filter(({ item }) => !item.place.isEmpty)
+export function keptLines(plan: RestorePlan): string[] {
+  const kept = changedData(plan).filter(({ item }) => !item.place.isEmpty)
   return [...Map.groupBy(kept, ({ host }) => host.name)].map(
     ([host, items]) =>
       `Keep the present content of ${listOf(items.map(({ title }) => title))} on ${host} under another name.`,

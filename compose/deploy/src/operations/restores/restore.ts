@@ -38,7 +38,7 @@ import { lacksContent } from './marked-data.ts'
 import { type Recreation, specificationsOf } from './recreation.ts'
 import type { RestorePlan } from './restore-plan.ts'
 import { restoredHosts, restoredTimes } from './restore-text.ts'
-import { depthOf, type RestoredItem } from './restored-items.ts'
+import { changedData, depthOf, type RestoredItem } from './restored-items.ts'
 import { ownImageOf } from './service-versions.ts'
 
 interface RestoreOptions {
@@ -55,7 +55,15 @@ interface Swap {
 }
 
 /** The data is in place, but a container does not become ready. */
-export class StartFailure extends PluginError {}
+export class StartFailure extends PluginError {
+  /** One report for each container. */
+  readonly faults: readonly string[]
+
+  constructor(faults: readonly string[], advice: string) {
+    super(500, [...faults, advice].join('\n'))
+    this.faults = faults
+  }
+}
 
 /** @throws PluginError */
 export async function applyRestore(
@@ -103,8 +111,10 @@ export async function applyRestore(
     for (const { host, summary } of plan.stopped)
       if (state.containers.some(({ container }) => container.Id === summary.Id))
         await host.engine.containers.setRestartPolicy(summary.Id, restore.stopped[summary.Id]?.restartPolicy)
-    if (refusal === undefined) deployment.backups.noteRestore(usersOfData(deployment, plan), plan.highestEpoch)
-    await deployment.backups.apply()
+    if (!state.record.clone?.isIsolated) {
+      if (refusal === undefined) deployment.backups.noteRestore(usersOfData(deployment, plan), plan.highestEpoch)
+      await deployment.backups.apply()
+    }
     delete state.record.restore
     await deployment.save()
   } catch (error) {
@@ -120,23 +130,23 @@ export async function applyRestore(
   if (refusal) throw new Refusal([`${refusal}. The data was not changed.`, ...faults].join('\n'))
   // `up` would deploy the version that a rollback has just undone.
   const command = options.rollback ? `rollback ${state.name} ${options.rollback.revision}` : 'compose up -d'
-  if (faults.length > 0)
-    throw new StartFailure(
-      500,
-      `${faults.join('\n')}\nThe data is restored on ${listOf(restoredHosts(plan))}. Repair the service, and run "docker rollcall ${command}". Alternatively, restore an older backup with --at.`,
-    )
+  const advice =
+    plan.cloneOf === undefined
+      ? `Repair the service, and run "docker rollcall ${command}". Alternatively, restore an older backup with --at.`
+      : `To see the logs, run "docker rollcall compose -p ${state.name} logs".`
+  if (faults.length > 0) throw new StartFailure(faults, `The data is restored on ${listOf(restoredHosts(plan))}. ${advice}`)
 }
 
 const createdBy = ({ recreations }: RestorePlan): string[] =>
   recreations.flatMap(({ services }) => [...services.keys()])
 
-const usersOfData = ({ state }: Deployment, { restored }: RestorePlan): string[] =>
+const usersOfData = ({ state }: Deployment, plan: RestorePlan): string[] =>
   union(
-    restored.flatMap(({ services }) => services),
+    changedData(plan).flatMap(({ services }) => services),
     containersOf(state).flatMap(({ container }) =>
       sourcesOverlap(
         sourcesOf(container),
-        restored.map(({ key }) => key),
+        changedData(plan).map(({ key }) => key),
       )
         ? serviceOf(container)
         : [],
@@ -145,7 +155,7 @@ const usersOfData = ({ state }: Deployment, { restored }: RestorePlan): string[]
 
 /** Everything that can take long or fail, while the services still run. */
 async function download(resources: Resources, deployment: Deployment, plan: RestorePlan): Promise<void> {
-  const { recovery } = deployment
+  const { recovery, state } = deployment
   for (const { host, request } of plan.volumes) await host.engine.volumes.create(request)
   const downloads = plan.restored.filter(({ isIncluded }) => !isIncluded)
   // An inner directory replaces its part of the outer directory's download, and so comes later.
@@ -161,8 +171,12 @@ async function download(resources: Resources, deployment: Deployment, plan: Rest
     const items = batch.map(({ item, choice: { name, subpath } }) => ({ ...item, name, subpath }))
     await withAnyCopy(resources, recovery, host, backup, (source, { place, snapshot }) => {
       resources.log(`Downloading the backup of ${backup.service} from ${place}`)
-      return recovery.call(host, 'download', source, backup, snapshot, items)
+      return recovery.call(host, 'download', source, backup, snapshot, items, state.name)
     })
+  }
+  for (const { host, item, setAside } of plan.copies) {
+    resources.log(`Copying ${setAside.name} on ${host.name}`)
+    await recovery.call(host, 'copySetAside', state.name, item, setAside)
   }
   for (const { host, services } of plan.recreations)
     for (const version of services.values()) {
@@ -176,7 +190,7 @@ async function download(resources: Resources, deployment: Deployment, plan: Rest
       const withFiles = new Map<KeptMount, KeptMount>()
       for (const mount of mounts) {
         const files = await withAnyCopy(resources, recovery, host, backedUp.backup, (source, { snapshot }) =>
-          recovery.call(host, 'downloadFiles', source, backedUp.backup, snapshot.id, mount.path),
+          recovery.call(host, 'downloadFiles', source, backedUp.backup, snapshot.id, mount.path, state.name),
         )
         withFiles.set(mount, { ...mount, files })
       }
@@ -185,9 +199,9 @@ async function download(resources: Resources, deployment: Deployment, plan: Rest
 }
 
 /** Docker refuses to remove a volume that a container mounts. */
-async function discardDownloads({ recovery }: Deployment, { restored, volumes }: RestorePlan): Promise<void> {
-  for (const host of union(restored.map((each) => each.host))) await recovery.call(host, 'discard').catch(() => {})
-  for (const { host, request } of volumes) await host.engine.volumes.remove(request.Name).catch(() => {})
+async function discardDownloads({ recovery }: Deployment, plan: RestorePlan): Promise<void> {
+  for (const host of union(changedData(plan).map((each) => each.host))) await recovery.call(host, 'discard').catch(() => {})
+  for (const { host, request } of plan.volumes) await host.engine.volumes.remove(request.Name).catch(() => {})
 }
 
 async function predecessorsOf(
@@ -233,6 +247,7 @@ async function commit(
     host,
     otherHosts,
     revision,
+    cloneOf: plan.cloneOf,
     started,
     at: restored.length > 0 ? timeText(Math.max(...restoredTimes(plan))) : (record.restore?.at ?? ''),
     services: union(...restored.map(({ services }) => services)),
@@ -312,24 +327,26 @@ async function stopContainers(
 async function swapData(
   { log }: Resources,
   deployment: Deployment,
-  { restored, lacked }: RestorePlan,
+  plan: RestorePlan,
   canGiveUp: boolean,
 ): Promise<Swap> {
   const { recovery } = deployment
   const emptyDirectories: Swap['emptyDirectories'] = new Map()
-  for (const [host, items] of Map.groupBy(restored, (each) => each.host)) {
+  const { restored, lacked } = plan
+  const hosts = union(changedData(plan).map(({ host }) => host))
+  for (const host of hosts) {
     await deployment.confirmLock()
     const result = await recovery.call(host, 'swap', deployment.state.name)
     if ('refusal' in result) {
-      if (canGiveUp && host === restored[0]?.host)
+      if (canGiveUp && host === hosts[0])
         return { refusal: `${host.name}: ${result.refusal}`, emptyDirectories }
       throw new Refusal(`${host.name}: ${result.refusal}`)
     }
     if (result.emptyDirectories.length > 0) emptyDirectories.set(host, result.emptyDirectories)
     if (result.removals.length > 0)
       log([`When you no longer need the previous data, run as root on ${host.name}:`, ...result.removals].join('\n  '))
-    const included = items
-      .filter(({ isIncluded }) => isIncluded)
+    const included = restored
+      .filter((each) => each.host === host && each.isIncluded)
       .map((each) => ({
         item: each.item,
         id: (each.choice.subpath === '' && !isOtherData(each, each.choice) && each.choice.identity?.id) || '',

@@ -59,7 +59,7 @@ export async function planContainers(
   await requireFeasible(resources, deployment, plan)
   const originals = await inspectProject(resources, state)
   plan.stopped = await usersToStop(deployment, originals, plan)
-  plan.started = containersToStart(facts, plan, originals)
+  plan.started = planStarts(facts, plan, originals)
   await holdJobs(state, reader, plan, originals, [
     ...plan.stopped,
     ...plan.recreations.flatMap(specificationsOf),
@@ -69,8 +69,9 @@ export async function planContainers(
   await planHostnames(state, reader, plan, withData.flatMap(specificationsOf), current)
 }
 
-function containersToStart(
-  { deployment, versions }: TargetFacts,
+/** @returns the names of the containers that run afterwards */
+export function planStarts(
+  { deployment, versions }: Pick<TargetFacts, 'deployment' | 'versions'>,
   plan: RestorePlan,
   originals: readonly Original[],
 ): string[] {

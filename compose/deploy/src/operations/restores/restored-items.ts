@@ -30,6 +30,12 @@ export interface RestoredItem extends LocatedData {
   isIncluded: boolean
 }
 
+/** All data that gets new content. */
+export const changedData = (plan: { restored: readonly LocatedData[]; copies: readonly LocatedData[] }): LocatedData[] => [
+  ...plan.restored,
+  ...plan.copies,
+]
+
 /** The chosen backups of a service's data, the newest first. @param keys of further data that the service mounts */
 export function backupsOf(
   { restored }: { restored: readonly RestoredItem[] },

@@ -16,7 +16,7 @@ import { isSameVersion } from '../../resources/images/versions.ts'
 import type { Resources } from '../../resources/resources.ts'
 import type { StoredRevision } from '../../resources/revisions/revision-files.ts'
 import { serviceOf } from '../backups/backed-up-data.ts'
-import type { LockedProject } from '../projects/locked-project.ts'
+import type { ProjectReader } from '../projects/locked-project.ts'
 import type { Original } from '../relocation/original.ts'
 import { specificationOf } from '../relocation/specification.ts'
 import { namesById } from '../revisions/capture.ts'
@@ -33,10 +33,10 @@ type Versions = Map<string, ServiceVersion>
 
 export class ServiceVersions {
   readonly #resources: Resources
-  readonly #deployment: LockedProject
+  readonly #deployment: ProjectReader
   readonly #read = new Map<Backup, Promise<Versions>>()
 
-  constructor(resources: Resources, deployment: LockedProject) {
+  constructor(resources: Resources, deployment: ProjectReader) {
     this.#resources = resources
     this.#deployment = deployment
   }
@@ -51,14 +51,8 @@ export class ServiceVersions {
     backups: readonly Backup[],
     named: string | undefined,
   ): Promise<Versions> {
-    const { state, revisionFiles } = this.#deployment
-    const versions: Versions = new Map()
-    for (const [service, entry] of Object.entries(revision?.services ?? {}))
-      await revisionFiles.read(revision?.number ?? 0, service, entry, true).then(
-        (stored) =>
-          versions.set(service, { ...stored, origin: `revision ${revision?.number}`, isRunning: entry.isRunning }),
-        () => {},
-      )
+    const { state } = this.#deployment
+    const versions: Versions = revision ? await this.inRevision(revision) : new Map()
     const isRecorded = (service: string): boolean => state.record.containers.some((each) => serviceOf(each) === service)
     const needsBackup = (service: string): boolean =>
       state.record.services[service]?.hasChanged ??
@@ -102,6 +96,17 @@ export class ServiceVersions {
       if (version) return version
     }
     return undefined
+  }
+
+  /** Leaves out the services without an intact copy. */
+  async inRevision({ number, services }: Revision): Promise<Versions> {
+    const versions: Versions = new Map()
+    for (const [service, entry] of Object.entries(services))
+      await this.#deployment.revisionFiles.read(number, service, entry, true).then(
+        (stored) => versions.set(service, { ...stored, origin: `revision ${number}`, isRunning: entry.isRunning }),
+        () => {},
+      )
+    return versions
   }
 
   /** Empty for a backup without a counter, which describes no containers. */

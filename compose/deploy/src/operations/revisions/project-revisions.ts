@@ -4,6 +4,7 @@
  */
 
 import { hostname } from 'node:os'
+import { cloneLabel } from 'registry/clones'
 import { during } from 'rollcall-core/engine/activities'
 import type { Host } from 'rollcall-core/engine/hosts'
 import { messageOf, Refusal } from 'rollcall-core/model/errors'
@@ -58,7 +59,9 @@ export class ProjectRevisions {
     const { state } = this.#deployment
     const isUnchanged = Object.values(state.record.services).every(({ hasChanged }) => !hasChanged)
     this.#first ??= this.#attempt('store a revision of the running project', async () => {
-      if (this.#formerIds.length === 0 || !isUnchanged) return
+      // A rollback could not bring the containers of a clone back, because their network is removed.
+      const hasClonedContainers = state.containers.some(({ container }) => cloneLabel in container.Labels)
+      if (this.#formerIds.length === 0 || !isUnchanged || hasClonedContainers) return
       const list = await this.#list()
       if (list.revisions.length === 0) await this.#store(list, '')
     })
@@ -154,7 +157,7 @@ export class ProjectRevisions {
         if (containersOf(state, service).some((each) => each.host === host.name)) await this.restoreFiles(service, host)
     const isEmpty = state.record.containers.length === 0 && this.#replaced.size === 0 && !state.record.restore
     if (isEmpty && (this.#removesProject || this.#formerIds.length > 0))
-      await this.#attempt('remove the revisions', () => this.#removeAll())
+      await this.#attempt('remove the revisions', () => this.removeAll())
     else if (!hasFailed && this.#deployed.size > 0)
       await this.#attempt('store a revision', async () => this.#store(await this.#list(), this.#user()))
     else if (
@@ -263,7 +266,8 @@ export class ProjectRevisions {
       await pruneRevisions(this.#resources, this.#deployment, list)
   }
 
-  async #removeAll(): Promise<void> {
+  /** Also removes the tags that keep the images. */
+  async removeAll(): Promise<void> {
     for (const record of Object.values(this.#deployment.state.record.services)) {
       delete record.hasChanged
       delete record.isStopped

@@ -46,7 +46,7 @@ export async function faultReport(container: ContainerOnHost, fault: string): Pr
 }
 
 /** A container's output without colours, secrets and control characters. Docker prints the errors of the proxy unchanged. */
-function quoted(heading: string, text: string): string[] {
+export function quoted(heading: string, text: string): string[] {
   const lines = shownText(stripVTControlCharacters(text)).match(/[^\r\n]+/g) ?? []
   return lines.length === 0 ? [] : [heading, ...lines.map((line) => `  ${oneLine(line)}`)]
 }

@@ -26,6 +26,8 @@ interface ListRequest {
   /** A repository that is missing from the index of a further target is found only by these names and by the record. */
   named?: readonly DataSet[]
   skipsFurtherTargets?: boolean
+  /** The URL of the only further target to read. The hosts are then left out too. */
+  onlyTarget?: string | undefined
 }
 
 export async function listBackups(
@@ -33,7 +35,7 @@ export async function listBackups(
   recovery: RecoveryHosts,
   request: ListRequest,
 ): Promise<BackupList> {
-  const { project, record, named = [], skipsFurtherTargets } = request
+  const { project, record, named = [], skipsFurtherTargets, onlyTarget } = request
   const found: (DataSet & BackupCopy)[] = []
   const faults = new Set<string>()
   const sets = [...named, ...(record ? dataSetsOf(project, record) : [])]
@@ -48,7 +50,7 @@ export async function listBackups(
         found.push({ ...set, place: host.name, isOnHost: true, snapshot })
     }
   }
-  await Promise.all(hosts.map((host) => attempt(listHost(host))))
+  if (onlyTarget === undefined) await Promise.all(hosts.map((host) => attempt(listHost(host))))
   const settings =
     reader && (await attempt(settingsVersion(cluster, 'stale').then((version) => readSettings(recovery, version))))
   const listTarget = async (host: Host, url: string): Promise<void> => {
@@ -59,7 +61,7 @@ export async function listBackups(
         found.push({ ...set, place: url, isOnHost: false, snapshot })
   }
   for (const { url } of skipsFurtherTargets ? [] : readableTargets(settings))
-    await attempt(listTarget(reader as Host, url))
+    if (url === (onlyTarget ?? url)) await attempt(listTarget(reader as Host, url))
   const hasOwn = found.some(({ snapshot }) => snapshot.cluster && snapshot.cluster === settings?.cluster)
   const otherClusterOf = ({ cluster: id, epoch }: Snapshot): string | undefined => {
     if (id) return id === settings?.cluster ? undefined : id

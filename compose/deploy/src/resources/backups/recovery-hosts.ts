@@ -62,6 +62,9 @@ const otherOperations: typeof longOperations = {
   listLeftovers: 'Measuring old data',
   removeSnapshots: 'Deleting backups',
   removeLeftover: 'Deleting old data',
+  matchSetAside: 'Measuring old data',
+  copySetAside: 'Copying old data',
+  deleteClone: 'Deleting the clone',
 }
 
 export class RecoveryHosts {

@@ -54,6 +54,14 @@ export class ImageVersions {
     }
   }
 
+  /** For a project that is deleted with all its traces. */
+  async forgetProject(project: string): Promise<void> {
+    const isOther = ({ name }: { name: string }): boolean => name !== project
+    for (const [reference, { projects }] of await this.#records.list())
+      if (!projects.every(isOther))
+        await this.#records.change(reference, async (record) => ({ ...record, projects: record.projects.filter(isOther) }))
+  }
+
   /**
    * Records that a pull, build, load or tag through the plugin has given the name to an image on these hosts.
    * @param project '' if the request is not known to come from one project, and thus concerns all projects

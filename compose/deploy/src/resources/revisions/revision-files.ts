@@ -65,12 +65,17 @@ export class RevisionFiles {
   }
 
   /** Gives the host a complete copy. */
-  async write({ revision, text, host: from }: StoredRevision, to: Host): Promise<void> {
+  async write(stored: StoredRevision, to: Host): Promise<void> {
+    if (stored.host !== to) await this.copyContents(this, stored, to)
+    await this.#disks.of(to).call('writeRevision', this.#project, stored.text)
+  }
+
+  /** Gives the host the contents of the mounted files. @param source can belong to another project */
+  async copyContents(source: RevisionFiles, { revision, host: from }: StoredRevision, to: Host): Promise<void> {
     const target = this.#disks.of(to)
-    const contents = from === to ? [] : await target.call('lackedContents', this.#project, contentsOf(revision))
+    const contents = await target.call('lackedContents', this.#project, contentsOf(revision))
     if (contents.length > 0)
-      await target.feed(this.contents(from, contents), 'receiveContents', this.#project, contents)
-    await target.call('writeRevision', this.#project, text)
+      await target.feed(source.contents(from, contents), 'receiveContents', this.#project, contents)
   }
 
   contents(host: Host, contents: Contents): AsyncIterable<Buffer> {

@@ -1,0 +1,151 @@
+/** Rehearses a restore: clones the newest backup, checks the services, and deletes the clone. */
+
+import { buffer } from 'node:stream/consumers'
+import { type BackupTest, type BackupTests, backupTestsFormat, backupTestsPrefix, parseBackupTests } from 'registry/backup-tests'
+import { shownReason } from 'registry/deployments'
+import type { Millis } from 'registry/model'
+import { during } from 'rollcall-core/engine/activities'
+import type { Host } from 'rollcall-core/engine/hosts'
+import type { ContainerSummary } from 'rollcall-core/model/docker-shapes'
+import { messageOf, PluginError, Refusal } from 'rollcall-core/model/errors'
+import { listOf } from 'rollcall-core/model/lists'
+import { inRegistry } from 'rollcall-core/store/in-registry'
+import { removalCommand } from '../../model/clones/clone-refusals.ts'
+import { testLabel } from '../../model/clones/isolation.ts'
+import type { Resources } from '../../resources/resources.ts'
+import { serviceOf } from '../backups/backed-up-data.ts'
+import type { Deployment } from '../projects/deployment.ts'
+import { containersOf } from '../projects/project-state.ts'
+import { StartFailure } from '../restores/restore.ts'
+import type { RestorePlan } from '../restores/restore-plan.ts'
+import { quoted, withoutFrames } from '../updates/container-state.ts'
+import { requireRunning } from '../updates/readiness.ts'
+import { planClone } from './clone-plan.ts'
+import { removeClone } from './clone-removal.ts'
+import { CloneSource } from './clone-source.ts'
+import { describeClone, timeOfData } from './clone-text.ts'
+import { applyClone, beginClone, momentOf } from './clones.ts'
+
+interface TestRequest {
+  project: string
+  /** The URL of a further target, or '' for the hosts. */
+  from: string
+  host: Host | undefined
+  /** The URLs of all further targets. The results of other targets are dropped. */
+  targets: readonly string[]
+}
+
+const commandTimeout: Millis = 3_600_000
+const shownLinesMax = 20
+
+/** Records the result. @returns also the whole text of a failure, which can quote logs */
+export async function testBackup(
+  resources: Resources,
+  request: TestRequest,
+): Promise<{ result: BackupTest; report: string }> {
+  const { project, from } = request
+  const start = performance.now()
+  const name = `${project}-backup-test`
+  const deployment = await beginClone(resources, name, { source: project, isTest: true })
+  const result: BackupTest = { from, at: 0, duration: 0, backupAt: 0, failure: '', commands: [], healthy: [], running: [] }
+  try {
+    const report = await rehearse(resources, deployment, request, result).then(
+      () => '',
+      (error) => (error instanceof StartFailure ? error.faults.join('\n') : messageOf(error)),
+    )
+    Object.assign(result, { at: Date.now(), duration: Math.round(performance.now() - start) })
+    result.failure = shownReason(report)
+    await saveResult(resources, request, result)
+    return { result, report }
+  } finally {
+    await removeClone(resources, deployment).catch((error) =>
+      deployment.warn(`cannot delete the clone: ${messageOf(error)}. Run "${removalCommand(name)}".`),
+    )
+    await deployment.release()
+  }
+}
+
+/** Notes each passed check in `result`. */
+async function rehearse(
+  resources: Resources,
+  deployment: Deployment,
+  { project, from, host: wantedHost }: TestRequest,
+  result: BackupTest,
+): Promise<void> {
+  await using source = await CloneSource.open(resources, deployment, project, { from })
+  const moment = await momentOf(resources, source, { at: undefined, usesSetAside: false, host: wantedHost })
+  const plan = await planClone(resources, deployment, moment, { services: [], host: wantedHost, isNew: true })
+  const { host, restore } = plan
+  result.backupAt = timeOfData(restore)
+  resources.log(describeClone(deployment.state.name, plan, Date.now()))
+  requireAllData(source, restore)
+  await applyClone(resources, deployment, moment, plan)
+  const started = containersOf(deployment.state)
+    .map(({ container }) => container)
+    .filter(({ Names }) => restore.started.includes(Names[0]?.slice(1) ?? ''))
+  const commandOf = (container: ContainerSummary): string | undefined => {
+    // The command of today's Compose file also applies to a backup from before that command.
+    const [present] = containersOf(source.state, serviceOf(container))
+    return (present?.container ?? container).Labels[testLabel]?.trim() || undefined
+  }
+  const untested = containersOf(source.state).flatMap(({ container }) =>
+    container.Labels[testLabel]?.trim() && !started.some((each) => serviceOf(each) === serviceOf(container))
+      ? serviceOf(container)
+      : [],
+  )
+  if (untested.length > 0)
+    throw new Refusal(`the clone does not run ${untested[0]}, so its command in ${testLabel} cannot run. The plan says why`)
+  for (const container of started) {
+    const command = commandOf(container)
+    if (command === undefined) continue
+    await during(`Testing ${serviceOf(container)} on ${host.name}`, () => runCommand(resources, host, container, command))
+    result.commands.push(serviceOf(container))
+  }
+  // A service may have failed since its start.
+  for (const container of started) {
+    const { State } = await host.engine.containers.inspect(container.Id)
+    if (State.Status === 'exited' && State.ExitCode === 0) continue
+    await requireRunning({ host, id: container.Id })
+    result[State.Health ? 'healthy' : 'running'].push(serviceOf(container))
+  }
+  if (result.healthy.length + result.running.length === 0) throw new Refusal('no service of the clone keeps running')
+}
+
+/** An application may start well with empty data. @throws Refusal if the place lacks data that the project backs up */
+function requireAllData({ state }: CloneSource, { restored, lacked, shared }: RestorePlan): void {
+  const isBackedUp = ({ service, name }: { service: string; name: string }): boolean =>
+    Object.values(state.record.backups ?? {}).some((each) => each.service === service && each.survey?.data[name])
+  const missing = lacked.filter(({ title, mounts }) => !shared.includes(title) && mounts.some(isBackedUp))
+  if (missing.length > 0) throw new Refusal(`no backup has the data of ${listOf(missing.flatMap(({ services }) => services))}`)
+  if (restored.length === 0) throw new Refusal('the backup has no data that a service of the clone mounts')
+}
+
+async function runCommand({ log }: Resources, { engine }: Host, container: ContainerSummary, command: string): Promise<void> {
+  const service = serviceOf(container)
+  log(`Running the test command of ${service}`)
+  const exec = { Cmd: ['/bin/sh', '-c', command], AttachStdout: true, AttachStderr: true }
+  const { Id } = await engine.call<{ Id: string }>('POST', `/containers/${container.Id}/exec`, exec)
+  const signal = AbortSignal.timeout(commandTimeout)
+  const output = await engine
+    .stream({ method: 'POST', path: `/exec/${Id}/start`, body: {}, signal })
+    .then(buffer)
+    .catch((error) => {
+      throw signal.aborted ? new PluginError(504, `the test command of ${service} has not ended within an hour`) : error
+    })
+  const { ExitCode } = await engine.call<{ ExitCode: number | null }>('GET', `/exec/${Id}/json`)
+  const lines = quoted('Output:', `${withoutFrames(output)}`.trimEnd().split('\n').slice(-shownLinesMax).join('\n'))
+  if (ExitCode !== 0)
+    throw new PluginError(500, [`the test command of ${service} has exited with status ${ExitCode}`, ...lines].join('\n'))
+  for (const line of lines) log(line)
+}
+
+function saveResult({ registry: { kv } }: Resources, { project, targets }: TestRequest, result: BackupTest): Promise<void> {
+  const key = backupTestsPrefix + project
+  // The lock of the clone keeps other tests of the project out.
+  return inRegistry(async () => {
+    const former = parseBackupTests((await kv.text(key, { consistent: true })) ?? '')
+    const others = former.filter(({ from }) => from !== result.from && ['', ...targets].includes(from))
+    const value: BackupTests = { format: backupTestsFormat, results: [result, ...others] }
+    await kv.put(key, JSON.stringify(value))
+  })
+}

@@ -1,0 +1,110 @@
+/** Keeps a clone isolated, and keeps a project that began as a clone away from the data of its source. */
+
+import { isSystemPath } from 'rollcall-core/model/data-places'
+import type { Volume } from 'rollcall-core/model/docker-shapes'
+import { directoryOf, pathOnHost } from 'rollcall-core/model/host-paths'
+import { union } from 'rollcall-core/model/lists'
+import { projectPathsOn } from 'rollcall-core/model/observed-record'
+import type { ComposeProject } from 'rollcall-core/model/placement/compose-project'
+import { contains, type Mount, mountsOf } from 'rollcall-core/model/placement/project-data'
+import type { ProjectRecord } from 'rollcall-core/model/project-record'
+import { boundPathOf, declaredVolume, isNetworkVolume, sharedIn } from 'rollcall-core/model/shared-data'
+import { isolationObstacle } from '../../model/clones/clone-refusals.ts'
+import { ownPathOf } from '../../model/clones/isolation.ts'
+import type { Resources } from '../../resources/resources.ts'
+import { requestFor } from '../../resources/volumes/volumes.ts'
+import type { ProjectModel } from '../projects/project-planner.ts'
+import type { ProjectState } from '../projects/project-state.ts'
+import type { CreationPlan } from './creation-plan.ts'
+
+/** Everything that leads to the data of a project. */
+export interface DataOfProject {
+  volumes: Volume[]
+  /** Of the hosts. */
+  paths: string[]
+}
+
+export async function cloneObstacles(resources: Resources, state: ProjectState, plan: CreationPlan): Promise<string[]> {
+  const { clone } = state.record
+  if (clone?.isIsolated) return [isolationObstacle(state.name, clone)]
+  return sourceMountObstacles(resources, state, plan.model)
+}
+
+/** For `down --volumes`. Empty for a project that did not begin as a clone. */
+export async function sourceVolumeObstacles(
+  { records }: Resources,
+  { name, record: { clone } }: ProjectState,
+  { volumes = {} }: ComposeProject,
+): Promise<string[]> {
+  const services = Object.values((clone && (await records.projects()).get(clone.source)?.services) ?? {})
+  return Object.values(volumes).flatMap(({ name: volume = '', external }) =>
+    !external && services.some((each) => each.volumes.includes(volume))
+      ? `the Compose file names the volume ${volume}, which has data of ${clone?.source}. To remove only what belongs to ${name}, run the command outside of the project's directory, and without -f.`
+      : [],
+  )
+}
+
+async function sourceMountObstacles(
+  resources: Resources,
+  { name, record: { clone }, otherContainers }: ProjectState,
+  { project, directory }: ProjectModel,
+): Promise<string[]> {
+  const source = clone && (await resources.records.projects()).get(clone.source)
+  if (clone === undefined || source === undefined) return []
+  const data = await dataOfProject(resources, clone.source, source)
+  const obstacleOf = ({ kind, name: mounted, service }: Mount): string[] => {
+    const fact = `${service} of ${name} would mount data of ${clone.source}`
+    if (kind === 'volume' && hasVolume(data, declaredVolume(project, mounted)))
+      return [
+        `${fact}: the volume ${mounted}. To use the clone's copy, declare the volume without "name", "external" and "driver_opts".`,
+      ]
+    if (kind === 'path' && overlapsData(data, mounted))
+      return [`${fact}: the path ${mounted}. To use the clone's copy, mount ./${ownPathOf(mounted)} instead.`]
+    return []
+  }
+  const sourceContainers = otherContainers.filter(({ value }) => source.containers.some(({ Id }) => Id === value.Id))
+  const borrowed = Object.entries(project.services).flatMap(([service, { volumes_from = [] }]) =>
+    volumes_from.flatMap((entry) => {
+      const [, reference] = /^container:([^:]+)/.exec(entry) ?? []
+      const isOfSource = sourceContainers.some(({ value }) => value.Id === reference || value.Names.includes(`/${reference}`))
+      return isOfSource
+        ? `${service} of ${name} would mount data of ${clone.source}: the volumes of ${reference}. Remove that entry of "volumes_from".`
+        : []
+    }),
+  )
+  return union(mountsOf(project, directory).flatMap(obstacleOf), borrowed)
+}
+
+export async function dataOfProject({ volumes }: Resources, name: string, record: ProjectRecord): Promise<DataOfProject> {
+  const services = Object.values(record.services)
+  const keys = union(...services.map(({ paths }) => Object.keys(paths)), sharedIn(record.dataModes))
+  const namesOf = (kind: string): string[] =>
+    keys.flatMap((key) => (key.startsWith(`${kind}:`) ? key.slice(kind.length + 1) : []))
+  const own = await Promise.all(
+    union(...services.map((each) => each.volumes), namesOf('volume')).map(async (Name) =>
+      requestFor((await volumes.inspect(Name)) ?? { Name }),
+    ),
+  )
+  const adopted = Object.entries(record.adoptedDirectories).flatMap(([host, adoptedDirectory]) =>
+    projectPathsOn(record, host).map((path) => pathOnHost({ project: name, adoptedDirectory }, { path, isData: true })),
+  )
+  const bound = own.flatMap((volume) => boundPathOf(volume) ?? [])
+  return { volumes: own, paths: union([directoryOf(name)], namesOf('path'), adopted, bound) }
+}
+
+/** A mount of a system path, such as `/`, is meant for the host. */
+export function overlapsData({ volumes, paths }: DataOfProject, path: string): boolean {
+  const isInVolume = volumes.some(({ Name }) => `${path}/`.includes(`/volumes/${Name}/`))
+  return isInVolume || paths.some((each) => contains(each, path) || (contains(path, each) && !isSystemPath(path)))
+}
+
+/** Volumes with different names can lead to the same share. */
+function hasVolume({ volumes }: DataOfProject, volume: Volume): boolean {
+  const shareOf = ({ Driver, DriverOpts }: Volume): string => {
+    const { device, o = '', ...others } = DriverOpts ?? {}
+    const place = device ? [/\baddr=([^,]+)/.exec(o)?.[1], device.replace(/\/+$/, '')] : Object.entries(others).sort()
+    return place.length > 0 ? JSON.stringify([Driver || 'local', place]) : ''
+  }
+  const share = isNetworkVolume(volume) ? shareOf(volume) : ''
+  return volumes.some((each) => each.Name === volume.Name || (share !== '' && shareOf(each) === share))
+}
