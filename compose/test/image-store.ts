@@ -34,6 +34,10 @@ export class ImageStore {
     this.#engine = engine
   }
 
+  get tags(): string[] {
+    return this.#images.flatMap(({ RepoTags }) => RepoTags)
+  }
+
   find(name: string): Image | undefined {
     return this.#images.find(({ Id, RepoTags, RepoDigests }) => [Id, ...RepoTags, ...RepoDigests].includes(name))
   }

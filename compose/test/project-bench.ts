@@ -8,8 +8,11 @@ import { dirname } from 'node:path'
 import type { BackupReport } from 'registry/backup-reports'
 import { proxyContainer } from 'registry/entry-point'
 import { PluginError } from 'rollcall-core/model/errors'
+import { clone } from '../deploy/src/cli/clones/clone.ts'
 import { abandon } from '../deploy/src/cli/commands/abandon.ts'
 import { backup } from '../deploy/src/cli/commands/backup.ts'
+import { runCommand } from '../deploy/src/cli/commands/compose.ts'
+import { parseComposeArguments } from '../deploy/src/cli/commands/compose-arguments.ts'
 import { drain, undrain } from '../deploy/src/cli/commands/drain.ts'
 import { failover } from '../deploy/src/cli/commands/failover.ts'
 import { forget } from '../deploy/src/cli/commands/forget.ts'
@@ -89,10 +92,11 @@ export class ProjectBench extends FailoverBench {
     this.formerHosts = /abandon|readmit/.test(name)
       ? []
       : [...(await markedHosts(this.agent.client, 'abandoned')).keys()]
-    if (name === 'compose') return this.#compose(args)
+    if (name === 'compose') return args[0] === '-p' ? this.#composeWithoutFile(args) : this.#compose(args)
     const commands: Record<string, typeof backup> = {
       abandon: (cluster) => abandon(cluster, args, (each) => this.withFiles(resourcesOf(each))),
       backup,
+      clone,
       drain,
       failover,
       forget,
@@ -131,11 +135,13 @@ export class ProjectBench extends FailoverBench {
     }
   }
 
-  /** The container of a service on a running host. */
-  find(service: string): { host: HostName; container: ContainerDouble; image: string } | undefined {
+  /** The container of a service on a running host. @param name `CLONE/SERVICE` for a service of an isolated clone */
+  find(name: string): { host: HostName; container: ContainerDouble; image: string } | undefined {
+    const [service, clone] = name.split('/').reverse()
     const found = this.engines.flatMap(({ name, isDown, containers }) =>
       containers
         .filter(({ Labels }) => !isDown && Labels['com.docker.compose.service'] === service)
+        .filter(({ Labels }) => Labels['rollcall.clone'] === clone)
         .map((container) => ({ host: name as HostName, container, image: publishedNames.get(container.ImageID)! })),
     )
     return found.find(({ container }) => container.isRunning) ?? found[0]
@@ -209,6 +215,31 @@ export class ProjectBench extends FailoverBench {
     HostDisk.of = this.#originals.of
     process.env = this.#originals.env
     super.close()
+  }
+
+  /** `compose -p NAME COMMAND` in a directory without a Compose file. */
+  async #composeWithoutFile(args: string[]): Promise<number> {
+    const [, name = '', ...words] = args
+    const project = resolvedProject(name, this.directory, {})
+    const services = this.containers.map(({ Labels }) => Labels['com.docker.compose.service']!)
+    const command = { parsed: parseComposeArguments(args), input: undefined, local: undefined }
+    const { clock, directory } = this
+    this.time += 1000
+    this.log.length = 0
+    const status = await this.command(
+      (client, _context, proxy) =>
+        runCommand(proxy, command, async () => {
+          await performCommand({ project, directory, client, server: proxy.server, clock }, words, services)
+          return 0
+        }),
+      { isAnnounced: false },
+    ).catch((error) => {
+      if (!(error instanceof PluginError)) throw error
+      this.log.push(error.message)
+      return 1
+    })
+    await this.agent.expireSessions()
+    return status
   }
 
   #compose(args: string[]): Promise<number> {
