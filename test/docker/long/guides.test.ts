@@ -202,16 +202,11 @@ function powerCutTests(): void {
     assert.equal(hosts.type('host2', 'docker exec counter-redis-1 redis-cli exists order:1042'), '0')
     cluster.boot('host1')
     await cluster.untilRecovered()
-    const list = await reader.type('docker rollcall prune --dry-run counter', [failover], { awaits: /rollcall-moved/ })
-    const volume = /counter_data\.rollcall-moved-\S+/.exec(list)?.[0]
-    const copy = `docker run --rm --user root -v ${volume}:/old:ro -v rescue:/new redis cp -a /old/. /new`
-    await reader.type(`ssh root@host1 ${copy}`, [failover])
-    const start = 'docker run -d --name rescue --network none -v rescue:/data redis redis-server --appendonly yes'
-    await reader.type(`ssh root@host1 ${start}`, [failover])
-    const read = 'ssh root@host1 docker exec rescue redis-cli get order:1042'
-    assert.equal(await reader.type(read, [failover], { awaits: /^(?!Could not connect|LOADING)/ }), 'two books')
-    await reader.type(`${redisCli} set order:1042 'two books'`, [failover])
-    await reader.type("ssh root@host1 'docker rm -f rescue && docker volume rm rescue'", [failover])
+    await reader.runUntil('docker rollcall prune --dry-run counter', /rollcall-moved/)
+    await reader.type('docker rollcall clone --set-aside counter rescue redis', [failover])
+    const read = 'docker rollcall compose -p rescue exec -T redis redis-cli get order:1042'
+    await reader.type(`${redisCli} setnx order:1042 "$(${read})"`, [failover])
+    await reader.type('docker rollcall compose -p rescue down -v', [failover])
     await reader.type('docker rollcall prune counter', [failover])
     assert.doesNotMatch(counter.resources('volume').join('\n'), /rollcall-moved/)
   })
