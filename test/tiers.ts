@@ -230,6 +230,7 @@ export const testRows: readonly TestRow[] = [
   ['test/docker/long/backups-{files,recovery}', 'long', 'deploy', 850],
   ['test/docker/long/backups-moments-{1,2}', 'long', 'deploy', 700],
   ['test/docker/long/backups-{postgres-sqlite,mariadb-redis}', 'long', 'deploy', 550],
+  ['test/docker/long/clones', 'long', 'deploy', 480],
   ['test/docker/long/job-sequences', 'long', 'deploy', 800],
   ['test/docker/long/balance', 'long', 'deploy', 900],
   ['test/docker/long/jobs', 'long', 'deploy', 800],
