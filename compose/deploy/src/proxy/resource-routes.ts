@@ -7,6 +7,8 @@ import { PluginError, Refusal } from 'rollcall-core/model/errors'
 import { projectLabel } from 'rollcall-core/model/labels'
 import type { ComposeService } from 'rollcall-core/model/placement/compose-project'
 import { dataOf } from 'rollcall-core/model/placement/project-data'
+import { noteVolumeRemoval } from '../operations/clones/clone-removal.ts'
+import { clonedVolumeObstacle, refuseIsolatedClone } from '../operations/guards/cloned-data.ts'
 import type { LockedProject } from '../operations/projects/locked-project.ts'
 import type { Call, ProxyContext, Route } from './call.ts'
 import { changeUnlessIntercepted } from './container-routes.ts'
@@ -41,13 +43,7 @@ export const resourceRoutes: Route[] = [
   ],
 
   [/^GET \/volumes\/?$/, async ({ volumes }, call) => call.send(200, await volumes.list(call.query))],
-  [
-    /^POST \/volumes\/create$/,
-    async (context, call) => {
-      const request = await call.body<Volume>()
-      call.send(201, await inProject(context, call, request.Labels, () => context.volumes.create(request)))
-    },
-  ],
+  [/^POST \/volumes\/create$/, createVolume],
   [/^GET \/volumes\/([^/]+)$/, inspectVolume],
   [/^DELETE \/volumes\/([^/]+)$/, removeVolume],
 ]
@@ -89,6 +85,7 @@ async function createNetwork(context: ProxyContext, call: Call): Promise<void> {
   const key = request.Labels?.['com.docker.compose.network'] ?? ''
   const hosts = announcedHosts(context, ({ networks = {} }) => key in networks)
   const created = await inProject(context, call, request.Labels, async (deployment) => {
+    if (deployment) refuseIsolatedClone(deployment.state)
     // Placement must not take the new network for a network that binds the project to a host.
     await deployment?.planner.survey()
     return context.networks.create(request, hosts, call.query)
@@ -110,6 +107,15 @@ async function removeNetwork(context: ProxyContext, call: Call, reference = ''):
   call.send(204)
 }
 
+async function createVolume(context: ProxyContext, call: Call): Promise<void> {
+  const request = await call.body<Volume>()
+  const created = await inProject(context, call, request.Labels, (deployment) => {
+    if (deployment) refuseIsolatedClone(deployment.state)
+    return context.volumes.create(request)
+  })
+  call.send(201, created)
+}
+
 const noSuchVolume = (name: string): PluginError => new PluginError(404, `get ${name}: no such volume`)
 
 async function inspectVolume({ volumes }: ProxyContext, call: Call, name = ''): Promise<void> {
@@ -121,12 +127,19 @@ async function inspectVolume({ volumes }: ProxyContext, call: Call, name = ''): 
 async function removeVolume(context: ProxyContext, call: Call, name = ''): Promise<void> {
   const volume = await context.volumes.inspect(name)
   if (volume === undefined && !isEnabled(call.parameter('force'))) throw noSuchVolume(name)
-  await inProject(context, call, volume?.Labels, (deployment) =>
-    context.volumes.remove(name, call.query, {
+  const owner = volume?.Labels?.[projectLabel]
+  // The owner's own `down` has just removed its containers.
+  if (owner && call.isFromCompose && context.commandKind === 'unknown' && !context.deployments.isOpen(owner)) {
+    const obstacle = await clonedVolumeObstacle(context, owner, name)
+    if (obstacle) throw new Refusal(obstacle)
+  }
+  await inProject(context, call, volume?.Labels, async (deployment) => {
+    await context.volumes.remove(name, call.query, {
       isNamed: !call.isFromCompose,
       isPerHost: isPerHostVolume(context, deployment, name),
-    }),
-  )
+    })
+    if (deployment && call.isFromCompose) await noteVolumeRemoval(deployment)
+  })
   call.send(204)
 }
 

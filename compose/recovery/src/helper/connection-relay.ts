@@ -8,11 +8,7 @@ import { connect } from 'node:net'
 import { networkInterfaces } from 'node:os'
 import { duplexPair, pipeline, type Readable, type Writable } from 'node:stream'
 
-export async function relayConnections(input: Readable, output: Writable): Promise<void> {
-  // Some servers listen only on the container's own address.
-  const own = Object.values(networkInterfaces())
-    .flat()
-    .find((each) => each?.family === 'IPv4' && !each.internal)
+export async function relayConnections(input: Readable, output: Writable, host: string = ownAddress()): Promise<void> {
   // The plugin waits for this greeting.
   output.write('{}\n')
   const [near, far] = duplexPair()
@@ -20,7 +16,7 @@ export async function relayConnections(input: Readable, output: Writable): Promi
   input.once('end', () => session.destroy()).pipe(far, { end: false }).pipe(output)
   session.on('stream', (stream, headers) => {
     const port = Number(headers[':authority']?.split(':').at(-1))
-    const socket = connect({ host: own?.address ?? '127.0.0.1', port, allowHalfOpen: true, noDelay: true })
+    const socket = connect({ host, port, allowHalfOpen: true, noDelay: true })
     stream.on('error', () => {}).on('close', () => socket.destroy())
     socket.on('error', () => stream.close(constants.NGHTTP2_CONNECT_ERROR))
     socket.once('connect', () => {
@@ -29,4 +25,10 @@ export async function relayConnections(input: Readable, output: Writable): Promi
     })
   })
   await once(session, 'close')
+}
+
+/** Some servers listen only on the container's own address. */
+function ownAddress(): string {
+  const addresses = Object.values(networkInterfaces()).flat()
+  return addresses.find((each) => each?.family === 'IPv4' && !each.internal)?.address ?? '127.0.0.1'
 }

@@ -4,8 +4,9 @@ import { print } from 'registrator/print'
 import { checksText } from 'registry/backup-tests'
 import { timeText } from 'rollcall-core/model/backups/backup-order'
 import { readableTargets } from 'rollcall-core/model/backups/recovery-plan'
-import { PluginError } from 'rollcall-core/model/errors'
+import { PluginError, Refusal } from 'rollcall-core/model/errors'
 import { listOf } from 'rollcall-core/model/lists'
+import { backupObstacle } from '../../model/clones/clone-refusals.ts'
 import { testBackup } from '../../operations/clones/backup-test.ts'
 import { listBackups } from '../../resources/backups/backup-list.ts'
 import { readSettings, settingsVersion } from '../../resources/backups/backup-settings.ts'
@@ -23,9 +24,10 @@ export async function backupTest(resources: Resources, recovery: RecoveryHosts, 
   const project = requireProjectName(operands[0] as string)
   const host = values.host === undefined ? undefined : hostNamed(resources, values.host)
   // A new cluster has no record, and a mistyped name must not get a result.
-  await requireProject(resources, project).catch(async (error) => {
+  const record = await requireProject(resources, project).catch(async (error) => {
     if ((await listBackups(resources, recovery, { project, record: undefined })).backups.length === 0) throw error
   })
+  if (record?.clone?.isIsolated) throw new Refusal(backupObstacle(project, record.clone))
   const settings = await readSettings(recovery, await settingsVersion(resources, 'stale'))
   await recovery.close()
   const targets = readableTargets(settings).map(({ url }) => url)

@@ -49,6 +49,7 @@ export async function forwardPorts(resources: Resources, name: string, forwards:
       })
       // The helper would keep the network namespace of a container that has stopped.
       const stopped = host.engine.stream({ method: 'POST', path: `/containers/${id}/wait` }).then((body) => body.toArray())
+      stopped.catch(() => {})
       await runHelper(host, helper, (channel) => serveForward(resources, channel, forward, stopped))
       throw new PluginError(500, `${forward.service} has stopped, so its port is no longer forwarded`)
     }),
@@ -64,6 +65,8 @@ export async function serveForward(
 ): Promise<void> {
   const [near, far] = duplexPair()
   const session = connect('http://localhost', { createConnection: () => near })
+  const end = Promise.race([ended, once(session, 'close')])
+  end.catch(() => {})
   const send = async (chunks: AsyncIterable<Buffer>): Promise<void> => {
     for await (const chunk of chunks) await channel.write(chunk)
   }
@@ -81,7 +84,7 @@ export async function serveForward(
   try {
     await listen(port).catch(() => listen(0))
     print(`Forwarding 127.0.0.1:${(server.address() as AddressInfo).port} to port ${port} of ${service}. To stop, press Ctrl-C.`)
-    await Promise.race([ended, once(session, 'close')])
+    await end
   } finally {
     server.close()
     session.destroy()

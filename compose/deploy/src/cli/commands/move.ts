@@ -11,6 +11,7 @@ import { notesIn, obstacleToOverlap } from 'rollcall-core/model/service-notes'
 import type { Cluster } from '../../engine/cluster.ts'
 import { HostDisk } from '../../helper/host-disk.ts'
 import { HostSessions } from '../../helper/host-sessions.ts'
+import { relocationObstacle } from '../../model/clones/clone-refusals.ts'
 import { planMove } from '../../operations/moves/move-plan.ts'
 import { type MoveContext, Mover } from '../../operations/moves/mover.ts'
 import { beginDeployment } from '../../operations/projects/deployment.ts'
@@ -99,6 +100,7 @@ async function moveService(context: MoveContext, order: Order): Promise<void> {
   const { resources, deployment, diskOf } = context
   const { service } = order
   const { state } = deployment
+  if (state.record.clone?.isIsolated) throw new Refusal(relocationObstacle(state.name, state.record.clone))
   const target = deployment.reachableHost(
     hostNamed(resources, order.target).name,
     service,

@@ -5,7 +5,6 @@ import { hasSchedule } from 'rollcall-core/model/jobs/job-labels'
 import { composeIdentity } from 'rollcall-core/model/labels'
 import { newPortWarnings } from 'rollcall-core/model/placement/following-ports'
 import type { ServicePlacement } from 'rollcall-core/model/placement/placement-shapes'
-import { isolationObstacle } from '../../model/clones/clone-refusals.ts'
 import { withContinuedBackups } from '../../model/protection/continued-backups.ts'
 import { ignoredSettingWarnings } from '../../model/settings/ignored-settings.ts'
 import { backupObstacles } from '../../operations/backups/backup-obstacles.ts'
@@ -17,7 +16,7 @@ import {
   plannedStandbys,
   shareWarnings,
 } from '../../operations/failover/standby-choices.ts'
-import { sourceVolumeObstacles } from '../../operations/guards/cloned-data.ts'
+import { refuseIsolatedClone, sourceVolumeObstacles } from '../../operations/guards/cloned-data.ts'
 import { safetyObstacles } from '../../operations/guards/obstacles.ts'
 import { unableJobHost } from '../../operations/jobs/job-plans.ts'
 import type { LockedProject } from '../../operations/projects/locked-project.ts'
@@ -124,9 +123,7 @@ export async function requireChangeable(
   parsed: ComposeArguments,
 ): Promise<void> {
   const { command, operands } = parsed
-  const { name, record } = deployment.state
-  if (record.clone?.isIsolated && creatingCommands.includes(command))
-    throw new Refusal(isolationObstacle(name, record.clone))
+  if (creatingCommands.includes(command)) refuseIsolatedClone(deployment.state)
   // Compose would delete the volumes of its file, whichever project has created them.
   if (command === 'down' && (isSet(parsed, 'volumes') || isSet(parsed, 'v'))) {
     const obstacles = await sourceVolumeObstacles(context, deployment.state, local.project)

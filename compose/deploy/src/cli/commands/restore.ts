@@ -5,10 +5,11 @@ import { print } from 'registrator/print'
 import { dataUnit } from 'registry/ownership'
 import { timeText } from 'rollcall-core/model/backups/backup-order'
 import { unfinishedRestore, wholeProject } from 'rollcall-core/model/backups/backup-records'
-import { messageOf } from 'rollcall-core/model/errors'
+import { messageOf, Refusal } from 'rollcall-core/model/errors'
 import { isProjectName } from 'rollcall-core/model/host-paths'
 import { listOf } from 'rollcall-core/model/lists'
 import type { Cluster } from '../../engine/cluster.ts'
+import { backupObstacle } from '../../model/clones/clone-refusals.ts'
 import { describeNewerMirror } from '../../operations/failover/standby-mirror.ts'
 import { beginDeployment } from '../../operations/projects/deployment.ts'
 import { applyRestore } from '../../operations/restores/restore.ts'
@@ -55,6 +56,7 @@ export async function restore(cluster: Cluster, args: string[], resources = reso
   const deployment = await beginDeployment(resources, project, { resumesRestore: true })
   const { state, backups } = deployment
   try {
+    if (state.record.clone?.isIsolated) throw new Refusal(backupObstacle(project, state.record.clone))
     const unfinished = state.record.restore
     const isOfOtherCommand = (unfinished?.revision ?? unfinished?.cloneOf) !== undefined
     if (unfinished && (unfinished.service !== (service ?? wholeProject) || isOfOtherCommand))

@@ -43,6 +43,15 @@ export async function removeClone(
   await deployment.save()
 }
 
+/** Through the context, only the removal of a volume tells `down --volumes` from `down`. The end of the deployment removes the rest. */
+export async function noteVolumeRemoval(deployment: LockedProject): Promise<void> {
+  const { state } = deployment
+  if (!state.record.clone?.isIsolated) return
+  await deployment.observe()
+  if (state.record.containers.length === 0) delete state.record.clone?.at
+  await deployment.save()
+}
+
 /** For a project that began as a clone, once `up` has replaced all containers in that network. */
 export async function removeUnusedNetwork({ hosts }: Resources, { state }: LockedProject): Promise<void> {
   const { clone } = state.record
@@ -70,7 +79,6 @@ async function removeContainers(
       await (stopsFirst ? engine.containers.remove(Id) : engine.containers.discard(Id))
     }),
   )
-  // A refused `up` through the context has created the networks of its file.
   for (const { Name } of (await networks.list(`?${filterQuery({ label: [`${projectLabel}=${name}`] })}`)) as NetworkDetails[])
     await networks.remove(Name)
 }

@@ -8,6 +8,7 @@ import { listOf, union } from 'rollcall-core/model/lists'
 import { emptyProjectRecord } from 'rollcall-core/model/project-record'
 import type { KeptMount, Revision } from 'rollcall-core/model/revision'
 import { genuineCopies } from '../../model/backups/backup-arrivals.ts'
+import { backupObstacle } from '../../model/clones/clone-refusals.ts'
 import { listBackups } from '../../resources/backups/backup-list.ts'
 import type { RecoveryHosts } from '../../resources/backups/recovery-hosts.ts'
 import type { Resources } from '../../resources/resources.ts'
@@ -52,6 +53,7 @@ export class CloneSource implements ProjectReader {
 
   static async open(resources: Resources, clone: LockedProject, name: string, tested?: TestedPlace): Promise<CloneSource> {
     const record = (await resources.records.projects()).get(name) ?? emptyProjectRecord()
+    if (record.clone?.isIsolated) throw new Refusal(backupObstacle(name, record.clone))
     return new CloneSource(resources, clone, await observeProject(resources, name, record), tested)
   }
 

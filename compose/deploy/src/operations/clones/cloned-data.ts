@@ -6,21 +6,21 @@ import { isWithin } from 'rollcall-core/files/byte-paths'
 import { type Backup, timeText } from 'rollcall-core/model/backups/backup-order'
 import { directoryNameOf } from 'rollcall-core/model/backups/snapshots'
 import type { InspectedVolume, MountPoint } from 'rollcall-core/model/docker-shapes'
-import { messageOf, PluginError } from 'rollcall-core/model/errors'
+import { messageOf, PluginError, Refusal } from 'rollcall-core/model/errors'
 import { union } from 'rollcall-core/model/lists'
 import { timeOfOldCopy } from 'rollcall-core/model/moves/move-paths'
 import { dataModesOn, highestEpochOf } from 'rollcall-core/model/project-record'
 import type { ContainerSpecification } from 'rollcall-core/model/revision'
 import { isSharedMount } from 'rollcall-core/model/shared-data'
 import type { SetAsideData } from 'rollcall-recovery/helper/clone-operations'
-import { chooseBackups } from '../../model/backups/backup-choice.ts'
+import { chooseBackups, type DataChoice } from '../../model/backups/backup-choice.ts'
 import type { Resources } from '../../resources/resources.ts'
 import { dataOfProject } from '../guards/cloned-data.ts'
 import type { LockedProject } from '../projects/locked-project.ts'
 import { mountsOn } from '../relocation/mounted-paths.ts'
 import { type CopiedItem, emptyPlan, type RestorePlan } from '../restores/restore-plan.ts'
 import type { RestoreTarget } from '../restores/restore-targets.ts'
-import { type LocatedData, locateData, restoredItemsOf } from '../restores/restored-items.ts'
+import { type LocatedData, locateData, type RestoredItem, restoredItemsOf } from '../restores/restored-items.ts'
 import type { CloneSource, PastService } from './clone-source.ts'
 
 /** The data that one takeover, restore or move has set aside on one host. */
@@ -94,7 +94,7 @@ export async function planClonedData(
   const { copies, covered } = await planCopies(moment, ordinary, origins)
   const wanted = ordinary.flatMap((data) => (covered.includes(data) ? [] : { ...data, ...origins.get(data)?.wanted }))
   const choices = chooseBackups(wanted, { backups, at, now: Date.now(), mountedKeys: [], command: undefined })
-  const restored = (await restoredItemsOf(deployment, targets, wanted, choices)).map((each) => ({
+  const restored = withSeparateData(await restoredItemsOf(deployment, targets, wanted, choices), choices).map((each) => ({
     ...each,
     key: located.find(({ item }) => item === each.item)?.key ?? each.key,
   }))
@@ -105,6 +105,8 @@ export async function planClonedData(
     if (shared.includes(data)) return `${source.state.name} has a share in place of ${data.title}, which ${fateOf(data)}.`
     return covered.includes(data) ? [] : `No backup has ${data.title}, which ${fateOf(data)}.`
   })
+  for (const { title, choice } of restored.filter(({ choice }) => choice.backup.dataHost !== ''))
+    notes.push(`${source.state.name} has separate data on each host, and ${title} gets the data of ${choice.backup.dataHost}.`)
   return {
     ...emptyPlan(at),
     cloneOf: source.state.name,
@@ -117,15 +119,30 @@ export async function planClonedData(
   }
 }
 
+/** A clone keeps absolute paths in its own directory, so they can lie inside a mount whose backup does not have them. */
+function withSeparateData(restored: readonly RestoredItem[], choices: ReadonlyMap<LocatedData, DataChoice>): RestoredItem[] {
+  return restored.flatMap((each, at) => {
+    const { item, host, key, isIncluded } = each
+    const outer = restored
+      .slice(0, at)
+      .findLast((other) => other.host === host && isWithin(item.place.path, other.item.place.path))
+    if (!isIncluded || outer === undefined || isWithin(key, outer.key)) return each
+    if ([...choices.values()].includes(each.choice)) return { ...each, isIncluded: false }
+    return item.place.isEmpty ? [] : each
+  })
+}
+
 interface Origin {
   wanted: Pick<LocatedData, 'key' | 'dataHost' | 'mounts'>
   isShared: boolean
 }
 
 /** Undefined if the source had no such mount. */
-function originOf({ source, services, backups, setAside }: SourceMoment, data: LocatedData): Origin | undefined {
+function originOf({ source, services, backups, at, setAside }: SourceMoment, data: LocatedData): Origin | undefined {
   const { name: project, record } = source.state
-  const backup = backups.find(({ service }) => data.services.includes(service))
+  const ofServices = backups.filter((each) => data.services.includes(each.service) && each.at <= (at ?? Infinity))
+  // A service can have separate data on each host.
+  const backup = ofServices.find(({ dataHost }) => ['', data.host.name].includes(dataHost)) ?? ofServices[0]
   const host = { name: setAside?.host.name ?? (backup ?? backups[0])?.host ?? '' }
   const keyOf = ({ Name, Source }: MountPoint): string => Name ?? Source
   const all = [...services].flatMap(([service, { versions }]) =>
@@ -153,6 +170,10 @@ async function planCopies(
 ): Promise<{ copies: CopiedItem[]; covered: LocatedData[] }> {
   if (setAside === undefined) return { copies: [], covered: [] }
   const { host, names } = setAside
+  if (located.length > 0 && !located.some((data) => data.host === host))
+    throw new Refusal(
+      `the data was set aside on ${host.name}, but the clone is on another host. Leave out --replace, and choose a new name.`,
+    )
   const onHost = located.filter((data) => data.host === host && origins.get(data))
   const keys = onHost.map((data) => origins.get(data)?.wanted.key ?? '')
   const found = await source.recovery.call(host, 'matchSetAside', names, keys)

@@ -2,7 +2,6 @@
 
 import type { Millis } from 'registry/model'
 import type { Host } from 'rollcall-core/engine/hosts'
-import { sourcesOf } from 'rollcall-core/model/backups/backed-up-containers'
 import { timeText } from 'rollcall-core/model/backups/backup-order'
 import { unfinishedRestore } from 'rollcall-core/model/backups/backup-records'
 import { mountListOf } from 'rollcall-core/model/backups/mount-list'
@@ -12,7 +11,7 @@ import { listOf, union } from 'rollcall-core/model/lists'
 import { serviceRecordIn } from 'rollcall-core/model/observed-record'
 import { type CloneRecord, emptyProjectRecord, type ProjectRecord } from 'rollcall-core/model/project-record'
 import { backupsUpTo, likeliestFirst } from '../../model/backups/backup-arrivals.ts'
-import { removalCommand } from '../../model/clones/clone-refusals.ts'
+import { refreshAdvice, removalCommand } from '../../model/clones/clone-refusals.ts'
 import type { Resources } from '../../resources/resources.ts'
 import { serviceOf } from '../backups/backed-up-data.ts'
 import { beginDeployment, type Deployment } from '../projects/deployment.ts'
@@ -61,10 +60,10 @@ export async function beginClone(
       await deployment.release()
       return await beginClone(resources, name, clone)
     }
-    if (former)
-      throw new Refusal(
-        `${name} is a clone of ${former.source} already. To refresh its data, run "docker rollcall clone --replace ${former.source} ${name}". To delete the clone, run "${removalCommand(name)}".`,
-      )
+    if (former) {
+      const removal = former.isIsolated ? ` To delete the clone, run "${removalCommand(name)}".` : ''
+      throw new Refusal(`${name} is a clone of ${former.source} already. ${refreshAdvice(name, former)}${removal}`)
+    }
     if (JSON.stringify(record) !== JSON.stringify(emptyProjectRecord())) throw nameTaken(name)
     record.clone = { ...clone, host: '', isIsolated: true }
     await deployment.save()
@@ -88,6 +87,11 @@ export async function momentOf(resources: Resources, source: CloneSource, reques
     return { source, setAside, backups, at: undefined, services: await source.servicesAt(backups, setAside.at) }
   }
   const { at } = request
+  if (all.length === 0 && Object.keys(source.state.record.services).length === 0)
+    throw new PluginError(
+      404,
+      `there is neither a project ${JSON.stringify(name)} nor a backup of such a project. To list the backups, run "docker rollcall backup ls".`,
+    )
   if (all.length === 0)
     throw new PluginError(
       404,
@@ -198,7 +202,7 @@ export async function planReplacement(
     const foreign = users.find(({ Labels }) => composeIdentity(Labels)?.project !== name)
     if (foreign)
       throw new Refusal(
-        `${foreign.Names[0]?.slice(1)} on ${host.name} belongs to another project, and also mounts data of ${name}, one of ${listOf(sourcesOf(foreign))}. Give ${name} its own data first.`,
+        `${foreign.Names[0]?.slice(1)} on ${host.name} belongs to another project, and also mounts data of ${name}. Give ${name} its own data first.`,
       )
     await requireDiskSpace(deployment, host, plan)
   }

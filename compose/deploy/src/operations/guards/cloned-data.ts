@@ -2,6 +2,7 @@
 
 import { isSystemPath } from 'rollcall-core/model/data-places'
 import type { Volume } from 'rollcall-core/model/docker-shapes'
+import { Refusal } from 'rollcall-core/model/errors'
 import { directoryOf, pathOnHost } from 'rollcall-core/model/host-paths'
 import { union } from 'rollcall-core/model/lists'
 import { projectPathsOn } from 'rollcall-core/model/observed-record'
@@ -42,6 +43,20 @@ export async function sourceVolumeObstacles(
       ? `the Compose file names the volume ${volume}, which has data of ${clone?.source}. To remove only what belongs to ${name}, run the command outside of the project's directory, and without -f.`
       : [],
   )
+}
+
+/** Why Compose may not delete a volume if its command is unknown. Compose deletes the volumes of its file, also for another project. */
+export async function clonedVolumeObstacle({ records }: Resources, owner: string, volume: string): Promise<string | undefined> {
+  const [name] = [...(await records.projects())].find(([, { clone }]) => clone?.source === owner) ?? []
+  return (
+    name &&
+    `the volume ${volume} belongs to ${owner}, and the command may be meant for its clone ${name}. Run the command with "docker rollcall compose" instead.`
+  )
+}
+
+/** @throws Refusal if the project is an isolated clone, to which Compose must add nothing */
+export function refuseIsolatedClone({ name, record: { clone } }: ProjectState): void {
+  if (clone?.isIsolated) throw new Refusal(isolationObstacle(name, clone))
 }
 
 async function sourceMountObstacles(

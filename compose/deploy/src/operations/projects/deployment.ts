@@ -15,7 +15,7 @@ import { requireCurrentHosts } from '../../store/host-records.ts'
 import { lockProject, type ProjectLock } from '../../store/project-lock.ts'
 import { ProjectBackups } from '../backups/project-backups.ts'
 import { cleanUpAfterUp } from '../cleanup/after-up.ts'
-import { removeUnusedNetwork } from '../clones/clone-removal.ts'
+import { removeClone, removeUnusedNetwork } from '../clones/clone-removal.ts'
 import { ProjectFailover } from '../failover/project-failover.ts'
 import { JobContainers } from '../jobs/job-containers.ts'
 import { ProjectJobs } from '../jobs/project-jobs.ts'
@@ -120,7 +120,7 @@ export class Deployment extends LockedProject {
     const containers = containersOf(this.state)
     const warn = (error: unknown): undefined => void this.warn(messageOf(error))
     if (this.state.record.clone?.isIsolated) {
-      await this.#step('update the record', () => this.observe()).catch(warn)
+      await this.#finishClone().catch(warn)
       return { isSetUp: true, lacksProtection: false, unprotectedServices: [] }
     }
     const setUp = await this.#setUp().catch(warn)
@@ -132,6 +132,13 @@ export class Deployment extends LockedProject {
       ? []
       : unprotectedServices(this.state, containers, isSetUp, setUp?.awaitsHosts ?? false)
     return { isSetUp, lacksProtection: hasWarned || unprotected.length > 0, unprotectedServices: unprotected }
+  }
+
+  async #finishClone(): Promise<void> {
+    await this.#step('update the record', () => this.observe())
+    const { clone, containers } = this.state.record
+    if (clone?.at === undefined && containers.length === 0)
+      await this.#step('delete the remains', () => removeClone(this.#resources, this))
   }
 
   async #setUp(): Promise<{ observation: Completed<'observation'>; awaitsHosts: boolean }> {

@@ -5,7 +5,6 @@ import { groupsOf } from 'rollcall-core/model/placement/groups'
 import type { PlacementInput } from 'rollcall-core/model/placement/placement-shapes'
 import { type DataItem, dataOf } from 'rollcall-core/model/placement/project-data'
 import { obstacleOf } from '../../model/placement/assignment.ts'
-import { relocationObstacle } from '../../model/clones/clone-refusals.ts'
 import type { LockedProject } from '../projects/locked-project.ts'
 import type { ProjectModel } from '../projects/project-planner.ts'
 
@@ -39,9 +38,7 @@ export async function checkMove(
     )
   const containers = residentsOf(from).flatMap((name) => (services.includes(name) ? [{ service: name }] : []))
   const unmet = (kind: string) => requirements.filter((each) => each.kind === kind && !each.hosts.includes(to))
-  const { name: project, record } = deployment.state
   const obstacles = [
-    record.clone?.isIsolated ? { reason: relocationObstacle(project, record.clone), remedy: '' } : undefined,
     ...unmet('other'),
     obstacleOf(input, to, residentsOf(to), { containers }),
     drainObstacleOf(input, to),
