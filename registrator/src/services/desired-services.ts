@@ -6,6 +6,7 @@
  */
 
 import { type CheckRegistration, isUnsafeInPath, type ServiceRegistration } from 'registry/client'
+import { cloneLabel } from 'registry/clones'
 import { type Millis, privateNetworkTag, publishedPortTag } from 'registry/model'
 import { generationOf } from 'registry/replacements'
 import { typedTruth } from 'registry/typed-values'
@@ -94,10 +95,12 @@ export function desiredServices(
   unknown: ReadonlySet<string> = new Set(),
 ): Desired {
   const desired: Desired = { ...nothingDesired(), retained: new Set(unknown) }
-  const neighbours = new Neighbours(containers)
+  // A clone has production's variables and images, and must neither get production's clients nor affect its names.
+  const candidates = containers.filter(({ labels }) => !(cloneLabel in labels))
+  const neighbours = new Neighbours(candidates)
   const { warnings } = desired
   const examined: Examined[] = []
-  for (const container of containers.slice().sort(byName)) {
+  for (const container of candidates.toSorted(byName)) {
     if (!container.state.running) {
       if (rules.deregister === 'on-success' && isFailure(container.state.exitCode)) desired.retained.add(container.id)
     } else if (dependencyIds(container).some((id) => unknown.has(id))) desired.retained.add(container.id)

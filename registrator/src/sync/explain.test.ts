@@ -40,6 +40,18 @@ describe('explanation', () => {
     assert.equal(first('b'), undefined)
   })
 
+  it('says that the container of a clone is not registered, whatever its settings say', () => {
+    const production = named('web', 'a1b2')
+    const labels = { ...production.labels, 'rollcall.clone': 'tuesday', 'traefik.enable': 'true' }
+    const clone = { ...named('clone', 'c1c1'), labels, env: ['SERVICE_NAME=web', 'SERVICE_IGNORE=false'] }
+    for (const rules of [usualRules, { ...imageRules, internal: true }]) {
+      const desired = desiredServices([production, clone], rules)
+      assert.equal(desired.services.length, 1)
+      assert.deepEqual(desired, desiredServices([production], rules))
+      assertMentions(explanation('clone', [clone], desired)?.at(-1) ?? '', 'not registered', 'isolated clone')
+    }
+  })
+
   it('says why a port is reached nowhere', () => {
     const exposed = (networkMode: string) => ({ ...named('web', 'a1b2'), published: [], networkMode })
     const last = (networkMode: string) => explanation('web', [exposed(networkMode)], nothingDesired())?.at(-1)

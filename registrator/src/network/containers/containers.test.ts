@@ -37,6 +37,17 @@ describe('the projects that a host has named', () => {
     assert.equal(await answer('172.20.0.2', 'forum-db-2'), undefined)
   })
 
+  it('announces nothing of a clone, and gives it no rule, although it has the name of a project', async () => {
+    const clone = inspected('blog', 'db', { blog_internal: '172.25.0.2' }, { Dns: ['127.0.0.1'], PortBindings: {} })
+    const labels = { 'rollcall.clone': 'blog', 'rollcall.dns': '127.0.0.1', 'rollcall.publish': '5432/tcp' }
+    clone.Config.Labels = { ...clone.Config.Labels, ...labels }
+    const { apply, published } = host([clone])
+    const plan = await apply([host2], {}, true)
+    assert.deepEqual(published(), [])
+    assert.deepEqual(plan.warnings, [])
+    assert.doesNotMatch(JSON.stringify([plan.rules, plan.meta]), /172\.25\.|br-bloginternal|blog-db-1|5432/)
+  })
+
   it('lets a container through to its neighbours alone, from each of its networks', async () => {
     const rules = await host([inspected('blog', 'web', { blog_default: '172.20.0.2', 'a-proxy': '172.30.0.9' })]).apply(
       [host2],

@@ -1,4 +1,5 @@
 /** This host's containers and bridges of the listed projects, from Docker's answers. Pure. */
+import { cloneLabel } from 'registry/clones'
 import type { NameFault } from 'registry/projects'
 import { nameserversLabel } from 'registry/spanning-networks'
 import { composeServiceOf } from '../../docker/compose-labels.ts'
@@ -33,6 +34,8 @@ export function localContainers(
     const { State, Config, HostConfig } = container
     const compose = composeServiceOf({ labels: Config.Labels ?? {} })
     if (compose === undefined || !projects.includes(compose.project)) return []
+    // A clone can have the name of a listed project.
+    if (Config.Labels?.[cloneLabel] !== undefined) return []
     const { project } = compose
     const attached = attachedNetworks(container, networks)
     const own = attached
