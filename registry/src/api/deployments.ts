@@ -101,6 +101,9 @@ export function storedFields(text: string): Fields {
 
 export const fieldsOf = (value: unknown): Fields => (typeof value === 'object' ? { ...value } : {})
 
+/** 0 unless the value is a time or a duration that a date can hold. */
+export const millisOf = (value: unknown): number => (typeof value === 'number' && value > 0 && value < 8e12 ? value : 0)
+
 export const listOf = <T>(value: unknown, max: number, parse: (item: unknown) => T): T[] =>
   Array.isArray(value) ? value.slice(0, max).map(parse) : []
 

@@ -2,7 +2,7 @@
 import { wrap } from '../formats/flags.ts'
 import { parseRfc3339 } from '../formats/go-time.ts'
 import { ageText } from '../lib/age.ts'
-import { shortened } from '../lib/counts.ts'
+import { count, shortened } from '../lib/counts.ts'
 import { oneLine } from '../lib/one-line.ts'
 import {
   type Answer,
@@ -25,6 +25,8 @@ import {
   withoutTakeovers,
   worstFirst,
 } from './overview.ts'
+import { backupTestText } from './plugin/backup-tests.ts'
+import { cloneText } from './plugin/clones.ts'
 import type { ClusterStatusShape } from './shapes.ts'
 
 interface OverviewOptions {
@@ -59,6 +61,14 @@ export function overviewLines(
       ),
     ]
   }
+  const { Projects = [] } = overview
+  const clones = Projects.flatMap(({ Name, Clone }) => (Clone ? `${Name}: ${cloneText(Clone)}` : []))
+  const cloneAnswer: Answer = { Status: '', Text: count(clones.length, 'isolated clone') }
+  const removal = `To delete a clone, run "docker rollcall compose -p ${project ?? 'NAME'} down -v".`
+  const cloneLines = clones.length > 0 ? section('Clones', cloneAnswer, clones, [removal]) : []
+  // The three answers do not count a clone.
+  if (project !== undefined && clones.length > 0) return cloneLines
+  const tests = testRows(Projects)
   const rows = hasManyProjects(overview) ? urgentRows(overview) : allRows(overview, Time)
   const backups = backupsAnswer(overview)
   const caveats = [
@@ -72,7 +82,22 @@ export function overviewLines(
       ...[...mirrorMethods(overview), ...caveats].map((each) => `${each}.`),
     ]),
     ...section('Backups', { ...backups, Text: `${backups.Text} ${ago(backups.At, Time)}`.trim() }, rows.backups),
+    ...(tests.length > 0 ? section('Tests', testsAnswer(tests), tests.map(({ Text }) => Text)) : []),
+    ...cloneLines,
   ]
+}
+
+function testRows(projects: readonly ProjectLineShape[]): Answer[] {
+  const rows = projects.flatMap(({ Name, BackupTests = [] }) =>
+    BackupTests.map((test): Answer => ({ Status: test.Failure ? 'critical' : 'passing', Text: backupTestText(Name, test) })),
+  )
+  return worstFirst(rows)
+}
+
+function testsAnswer(rows: readonly Answer[]): Answer {
+  const failures = rows.filter(({ Status }) => Status === 'critical').length
+  const subject = count(failures || rows.length, 'backup test has', 'backup tests have')
+  return failures > 0 ? { Status: 'critical', Text: `${subject} failed` } : { Status: 'passing', Text: `${subject} passed` }
 }
 
 const ago = (at: string | undefined, now: string): string =>

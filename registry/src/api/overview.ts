@@ -5,7 +5,7 @@
 import { count, shortened } from '../lib/counts.ts'
 import type { Millis } from '../model.ts'
 import { backlogText, type MirrorBacklog, mirrorLossText } from './ownership.ts'
-import type { ProjectStatus } from './project-shapes.ts'
+import type { ProjectShape, ProjectStatus } from './project-shapes.ts'
 
 export interface OverviewShape {
   /** Why the agent cannot confirm that anything is well, such as a missing leader; otherwise ''. `HostLosses` is then empty. */
@@ -23,7 +23,7 @@ export interface OverviewShape {
 }
 
 /** `Text` is the state in a word or two, such as `running` or `failing over`. */
-export interface ProjectLineShape extends Answer {
+export interface ProjectLineShape extends Answer, Pick<ProjectShape, 'Clone' | 'BackupTests'> {
   Name: string
   /** The hosts of the containers, beginning with the host of the data. */
   Hosts: string[]
@@ -289,7 +289,7 @@ export function mirrorMethods({ Projects = [], Takeovers = [] }: OverviewShape):
 const listedProjectsMax = 3
 
 /** The answers then leave to the table of projects what needs no attention. */
-export const hasManyProjects = ({ Projects = [] }: OverviewShape): boolean => Projects.length > listedProjectsMax
+export const hasManyProjects = ({ Projects = [] }: OverviewShape): boolean => Projects.filter(({ Clone }) => Clone === undefined).length > listedProjectsMax
 
 export const withoutTakeovers = (loss: HostLossShape): HostLossShape => ({
   ...loss,

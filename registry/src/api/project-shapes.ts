@@ -26,6 +26,31 @@ export interface ProjectShape {
   Deployments?: DeploymentShape[]
   /** Advice about the set-up, in sentences. */
   Notes: string[]
+  /** Only for an isolated clone, which has the `Status` '' and never has a problem. */
+  Clone?: CloneShape
+  /** The last result of `backup test` for each place, the newest first. Missing without a result, and without backups. */
+  BackupTests?: BackupTestShape[]
+}
+
+export interface CloneShape {
+  /** The project whose data the clone has; '' if the token may not read all hosts and services. */
+  Source: string
+  /** The time of that data; '' while the clone is unfinished. */
+  At: string
+}
+
+export interface BackupTestShape {
+  /** The URL of a further target; '' for the backups on the hosts. */
+  From: string
+  /** When the test has ended. */
+  At: string
+  DurationSeconds: number
+  /** The time of the tested backup. */
+  BackupAt: string
+  /** The checks that have passed, in words. */
+  Checked: string
+  /** '' if the test has passed. */
+  Failure: string
 }
 
 export interface ProjectHostShape {

@@ -15,6 +15,7 @@ import type { DeviceShape, TunnelHostShape } from '../api/network-peers.ts'
 import type { Notice } from '../api/notices.ts'
 import type { RotationStatus } from '../api/plugin/rotation.ts'
 import type { JobName, JobState } from '../api/plugin/scheduled-jobs.ts'
+import { resourceNotices } from '../api/resources.ts'
 import { shownText, withoutSecrets } from '../api/secrets.ts'
 import type { Isolation } from '../gossip/isolation.ts'
 import { isHealthy } from '../health/worst-status.ts'
@@ -59,6 +60,7 @@ export interface ClusterApi extends SelfApi, Pick<MembersApi, 'members' | 'leade
       | 'notices'
       | 'ownerships'
       | 'parseHistory'
+      | 'recordedProjects'
       | 'replacedContainers'
       | 'scheduledJobs'
       | 'security'
@@ -138,7 +140,10 @@ export interface ClusterState {
   /** The hosts in the order of `byName`. */
   hosts: readonly HostState[]
   services: ReadonlyMap<ServiceName, ServiceCounts>
+  /** Without the isolated clones, so that a clone causes no problem and counts in no answer. */
   projects: readonly ProjectState[]
+  /** With the isolated clones. Only for lists of projects and containers. */
+  allProjects: readonly ProjectState[]
   scheduledJobs: readonly (JobName & JobState)[]
   network: NetworkState
   servers: ServerCounts
@@ -187,7 +192,12 @@ export function* clusterStateSteps(
   const tunnels = new Map(api.view.networkPeers().value.Hosts.map((row) => [caseFolded(row.Name), row]))
   const reports = api.view.containerReports().value
   const scheduledJobs = api.view.scheduledJobs()
+  const recorded = api.view.recordedProjects()
+  // A full disk is a problem of its host, and should name the clones that fill the disk.
+  const isAboutClone = ({ kind, facts }: Notice): boolean =>
+    kind !== resourceNotices.data && recorded.get(facts.project ?? '')?.clone !== undefined
   const projectFacts = {
+    recorded,
     scheduledJobs,
     hasLeader: leader !== '',
     hidesHosts: hidesHosts(catalog),
@@ -202,7 +212,7 @@ export function* clusterStateSteps(
     const name = caseFolded(node.name)
     const member = members.get(name)
     const state = known.has(name) ? hostState(reader, node, member) : joiningHost(node)
-    const reported = state.isSilent ? [] : (notices.get(name) ?? [])
+    const reported = state.isSilent ? [] : (notices.get(name) ?? []).filter((each) => !isAboutClone(each))
     const host = {
       ...state,
       isOwn: name === caseFolded(api.identity.name),
@@ -217,14 +227,15 @@ export function* clusterStateSteps(
     yield
   }
   hosts.sort((one, other) => byName(one.node.name, other.node.name))
-  const projects = yield* projectStateSteps(hosts, reports, projectFacts)
+  const allProjects = yield* projectStateSteps(hosts, reports, projectFacts)
   const { isolation, refusals } = api.poolState()
   const isSingleHost =
     leader !== '' && !hidesHosts(catalog) && lan.filter(({ status }) => status !== 'left').length === 1
   return {
     hosts,
     services,
-    projects,
+    projects: allProjects.filter(({ clone }) => clone === undefined),
+    allProjects,
     scheduledJobs,
     network: networkState(api, hosts),
     servers: serverCounts(api, catalog, lan),

@@ -50,7 +50,7 @@ export function* projectShapeSteps(api: ClusterApi, now: Millis): Generator<Proj
   const state = yield* clusterStateSteps(api)
   const problems = state.projects.length === 0 ? [] : clusterProblems(state, new ChangeTimes(api.view), now)
   const history = api.view.deployments().map(({ deployment }) => deployment)
-  const shapes = yield* mapSteps(state.projects, (project) => {
+  const shapes = yield* mapSteps(state.allProjects, (project) => {
     const own = problemsOf(project, problems)
     return {
       ...projectShape(project, own),
@@ -75,7 +75,7 @@ function* describe(
   const warnings = exposureWarnings(api, state).map((warning) => problemShape(warning, state, now))
   const isPartial = hidesRows(view)
   yield
-  const projects = yield* mapSteps(state.projects, (each) => projectShape(each, problemsOf(each, problems)))
+  const projects = yield* mapSteps(state.allProjects, (each) => projectShape(each, problemsOf(each, problems)))
   const Overview = overviewOf(api, state, problems, now)
   const text = wordsOf(api, state, problems, isPartial)
   return {
@@ -116,7 +116,7 @@ function wordsOf(
   isPartial: boolean,
 ): { headline: string; summary: Phrase } {
   if (!state.hasLeader && state.servers.voters === 0 && !isKeptOut(api)) return noClusterText(state, api)
-  if (state.services.size + state.projects.length === 0 && problems.length === 0 && isPartial) return nothingVisibleText
+  if (state.services.size + state.allProjects.length === 0 && problems.length === 0 && isPartial) return nothingVisibleText
   return { headline: headline(state, problems), summary: summary(state) }
 }
 

@@ -9,11 +9,10 @@ import { catalogSpelling } from '../api/container-reports.ts'
 import { isOwnService } from '../api/entry-point.ts'
 import { recoveryTimeText } from '../api/overview.ts'
 import { mirrorLossText } from '../api/ownership.ts'
-import { readNetworks } from '../api/spanning-networks.ts'
 import type { WhatIfShape } from '../api/what-if-shape.ts'
 import { ageText } from '../lib/age.ts'
 import { count, listed, shortened } from '../lib/counts.ts'
-import { isLive, type Member, type Millis, privateNetworkService } from '../model.ts'
+import { isLive, type Member, type Millis } from '../model.ts'
 import { majority } from '../raft/quorum.ts'
 import { caseFolded } from '../store/table.ts'
 import type { SessionReads } from '../store/view.ts'
@@ -31,6 +30,7 @@ import {
 import { voterNoun } from './labels.ts'
 import { nearNames } from './near-names.ts'
 import { plainText } from './plain-text.ts'
+import { deployedProjects } from './problems/host-problems.ts'
 import { backupCoverage, hasUploads } from './projects/backup-coverage.ts'
 import { isReady } from './projects/container-conditions.ts'
 import { type ExpectedTakeover, isTakenOver, takeoversWithout } from './projects/expected-takeovers.ts'
@@ -86,7 +86,7 @@ export function* whatIfSteps(
     ...backupText(state, gone, takeovers, now),
     writeText(Servers, losesLeader, state.servers.nonVoting, hasCopy),
     ...lockText(Locks),
-    ...gone.filter((host) => !(host.isSilent && isTakenOver(host, state))).flatMap(deploymentText),
+    ...gone.filter((host) => !(host.isSilent && isTakenOver(host, state))).flatMap((host) => deploymentText(host, state)),
   ]
   yield {
     Hosts,
@@ -326,11 +326,11 @@ function writeText(
   }
 }
 
-function deploymentText({ node: { name }, instances, isSilent }: HostState): Consequence[] {
-  const network = instances.find(({ service }) => service.name === privateNetworkService)
-  const projects = readNetworks(network?.service.meta)?.projects ?? []
+function deploymentText(host: HostState, state: ClusterState): Consequence[] {
+  const { name } = host.node
+  const projects = deployedProjects(host, state)
   if (projects.length === 0) return []
-  const advice = isSilent
+  const advice = host.isSilent
     ? `If ${name} has failed permanently, run "docker rollcall abandon ${name}".`
     : `To move them first, run "docker rollcall drain ${name}".`
   const Text = `${name} has deployed containers of ${shortened(projects, namedMax)}. ${advice}`

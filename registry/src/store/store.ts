@@ -79,6 +79,7 @@ import type { Sha256 } from './secrets.ts'
 import { readSnapshot, SnapshotReader, type StoreState, writeSnapshot } from './snapshot.ts'
 import { eventsOf, type StateChange } from './state-changes.ts'
 import { applyTransaction, readTransaction } from './txn.ts'
+import { type RecordedProject, readRecordedProjects } from './recorded-projects.ts'
 import { readUncopiedMounts, type UncopiedMounts } from './uncopied-mounts.ts'
 import type { CatalogView, EventRows, Indexed, KeysSnapshot, Location, StateExport, StoreView, Topic } from './view.ts'
 import { Watchers } from './watchers.ts'
@@ -429,6 +430,10 @@ export class Store implements StoreView {
 
   uncopiedMounts(): UncopiedMounts {
     return readUncopiedMounts(this)
+  }
+
+  recordedProjects(): ReadonlyMap<string, RecordedProject> {
+    return readRecordedProjects(this)
   }
 
   scheduledJobs(): (JobName & JobState)[] {

@@ -38,6 +38,7 @@ import type { NetworkPeers } from './network/network-peers.ts'
 import type { NoticeList } from './notices.ts'
 import type { ReadOperation } from './operation.ts'
 import type { ReplacementProgress } from './replacement.ts'
+import type { RecordedProject } from './recorded-projects.ts'
 import type { UncopiedMounts } from './uncopied-mounts.ts'
 
 /**
@@ -264,6 +265,8 @@ export interface StoreView extends KeyReads, CatalogReads, SessionReads, Coordin
   ownerships(): ReadonlyMap<string, Ownership>
   /** The mounts that need no backup, because they are disposable or shared. */
   uncopiedMounts(): UncopiedMounts
+  /** The isolated clones, and the tests of backups, by project. */
+  recordedProjects(): ReadonlyMap<string, RecordedProject>
   scheduledJobs(): (JobName & JobState)[]
   /** Whether registrators check the TCP ports of containers that have no check. */
   readonly hasDefaultChecks: boolean

@@ -39,6 +39,7 @@ import type { NoticeList } from '../../store/notices.ts'
 import type { Operation, OperationError, OperationResult, ReadOperation } from '../../store/operation.ts'
 import { hiddenToken } from '../../store/prepared-queries.ts'
 import type { ReplacementProgress } from '../../store/replacement.ts'
+import type { RecordedProject } from '../../store/recorded-projects.ts'
 import type { UncopiedMounts } from '../../store/uncopied-mounts.ts'
 import type {
   CatalogView,
@@ -129,6 +130,17 @@ export class RestrictedView implements StoreView {
   /** The names only remove warnings about the mounts in the reports. */
   uncopiedMounts(): UncopiedMounts {
     return this.#view.uncopiedMounts()
+  }
+
+  /** The failure of a test can name any service or host. A reader of some containers learns only that they belong to a clone. */
+  recordedProjects(): ReadonlyMap<string, RecordedProject> {
+    const all = this.#view.recordedProjects()
+    if (this.#rows.readsCatalog) return all
+    const visible = new Set(this.containerReports().value.flatMap(({ projects }) => projects))
+    const clones = [...all].flatMap(([name, { clone }]): [string, RecordedProject][] =>
+      clone && visible.has(name) ? [[name, { clone: { source: '', host: '', at: clone.at } }]] : [],
+    )
+    return new Map(clones)
   }
 
   scheduledJobs(): (JobName & JobState)[] {

@@ -1,7 +1,10 @@
 /** The results of `docker rollcall backup test`, in one key for each project. Field names are stored; never rename them. Pure. */
+import { rfc3339Time } from '../../formats/go-time.ts'
+import { ageText } from '../../lib/age.ts'
 import { listed } from '../../lib/counts.ts'
 import type { Millis } from '../../model.ts'
-import { fieldsOf, listOf, shownReason, storedFields } from '../deployments.ts'
+import { fieldsOf, listOf, millisOf, shownReason, storedFields } from '../deployments.ts'
+import type { BackupTestShape } from '../project-shapes.ts'
 
 export const backupTestsPrefix = 'rollcall/deploy/backup-tests/'
 export const backupTestsFormat = 1
@@ -31,6 +34,13 @@ export interface BackupTests {
   results: BackupTest[]
 }
 
+/** `x-rollcall.test-backups` in the record of a project. */
+export interface TestInterval {
+  interval: Millis
+  /** When the setting was first deployed. */
+  since: Millis
+}
+
 /** Any token that may deploy can write any value. Empty if the value is damaged or has a newer format. */
 export function parseBackupTests(value: string): BackupTest[] {
   const { format, results } = storedFields(value)
@@ -49,7 +59,6 @@ export function parseBackupTests(value: string): BackupTest[] {
   })
 }
 
-const millisOf = (value: unknown): Millis => (typeof value === 'number' && value > 0 && value < 8e12 ? value : 0)
 const namesOf = (value: unknown): string[] => listOf(value, 200, shownReason)
 
 /** What a test has checked, such as "the test command of db; the health checks of db and web". */
@@ -61,4 +70,25 @@ export function checksText({ commands, healthy, running }: BackupTest): string {
   ]
     .flat()
     .join('; ')
+}
+
+export const placeText = (from: string): string => (from === '' ? 'on the hosts' : `at ${from}`)
+
+export function backupTestShape(test: BackupTest): BackupTestShape {
+  const timeText = (at: Millis): string => (at > 0 ? rfc3339Time(at) : '')
+  return {
+    From: test.from,
+    At: timeText(test.at),
+    DurationSeconds: Math.round(test.duration / 1000),
+    BackupAt: timeText(test.backupAt),
+    Checked: checksText(test),
+    Failure: test.failure,
+  }
+}
+
+/** Such as "shop on the hosts: passed at 2027-03-02T09:00:00Z after 42 seconds; checked the health check of db". */
+export function backupTestText(project: string, test: BackupTestShape): string {
+  const { From, At, DurationSeconds, Checked, Failure } = test
+  const result = `${Failure ? 'failed' : 'passed'}${At && ` at ${At}`} after ${ageText(DurationSeconds * 1000)}`
+  return `${project} ${placeText(From)}: ${result}${Checked && `; checked ${Checked}`}${Failure && `; ${Failure}`}`
 }

@@ -3,6 +3,7 @@
 import { deploymentDetails } from '../../api/deployment-text.ts'
 import { backlogShapeText } from '../../api/overview.ts'
 import { lossDurationText } from '../../api/ownership.ts'
+import { backupTestText } from '../../api/plugin/backup-tests.ts'
 import type { ProjectContainerShape, ProjectShape } from '../../api/project-shapes.ts'
 import { datacenterFlag } from '../../client/node/connection-flags.ts'
 import { thereAre } from '../../diagnosis/missing-names.ts'
@@ -57,7 +58,7 @@ Exits with status 1 if there is no project with that name. To check for problems
 })
 
 function projectLines(
-  { Name, Summary, Services, URLs, Problems = [], Deployments = [], Notes }: ProjectShape,
+  { Name, Summary, Services, URLs, Problems = [], Deployments = [], Notes, BackupTests = [] }: ProjectShape,
   style: TextStyle,
 ): string[] {
   const containers = Services.flatMap((service) =>
@@ -99,6 +100,7 @@ function projectLines(
     ...table(['Service', 'Depends on'], dependencies),
     ...table(['Service', 'Mirror on', 'Age'], mirrors),
     ...table([`Started (${zone()})`, 'Action', 'By', 'Result', 'Details'], history),
+    ...BackupTests.flatMap((test) => ['', ...wrap(`Backup test of ${backupTestText(Name, test)}`, width, '').split('\n')]),
     ...Notes.flatMap((note) => ['', ...wrap(note, width, '').split('\n')]),
   ]
 }

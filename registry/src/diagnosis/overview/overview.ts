@@ -18,7 +18,7 @@ export function overviewOf(
   problems: readonly Problem[],
   now: Millis,
 ): OverviewShape | undefined {
-  if (state.projects.length === 0) return undefined
+  if (state.allProjects.length === 0) return undefined
   // Events and standbys are filtered for every token with limited rules, even if those rules cover all current rows.
   const isRestricted = hidesRows(api.view) || api.view.clusterEvents().leftOut === true
   const Uncertainty = uncertaintyOf(state, isRestricted)
@@ -32,7 +32,7 @@ export function overviewOf(
     Backups: backupAges(state, isRestricted, now),
     ...(Takeovers.length > 0 && { Takeovers }),
   }
-  return { ...overview, Projects: state.projects.map((each) => projectLine(each, overview, state.hosts, now)) }
+  return { ...overview, Projects: state.allProjects.map((each) => projectLine(each, overview, state.hosts, now)) }
 }
 
 function uncertaintyOf({ hasLeader, servers, isolation }: ClusterState, isRestricted: boolean): string {

@@ -22,6 +22,7 @@ import type { HostState } from '../cluster-state.ts'
 import { plainText } from '../plain-text.ts'
 import { isRecovering, isServing } from '../projects/container-conditions.ts'
 import { mirrorAge, mirrorLoss } from '../projects/mirror-loss.ts'
+import { recordedShape } from '../projects/project-shapes.ts'
 import { isPresent, type ProjectService, type ProjectState, runsOn } from '../projects/project-state.ts'
 import { splitData } from '../projects/service-faults.ts'
 
@@ -31,6 +32,7 @@ export function projectLine(
   hosts: readonly HostState[],
   now: Millis,
 ): ProjectLineShape {
+  if (project.clone) return cloneLine(project)
   const silent = hosts.flatMap(({ node, isSilent }) => (isSilent ? node.name : []))
   const overview = projectOverview(all, project.name)
   // The host of the data matters most, so it comes first.
@@ -51,8 +53,20 @@ export function projectLine(
     ...(method && { Mirror: mirrorShape(method) }),
     PossibleLoss: possibleLoss(overview, ownerships.length > 0, mirroredLosses(services, hosts, now)),
     BackupAt: overview.Backups.map(({ At }) => At).sort()[0],
+    ...recordedShape(project),
   }
 }
+
+const cloneLine = (project: ProjectState): ProjectLineShape => ({
+  Name: project.name,
+  Status: '',
+  Text: 'isolated clone',
+  Hosts: project.hosts.map(({ name }) => name),
+  Standbys: [],
+  StandbysReady: true,
+  PossibleLoss: '',
+  ...recordedShape(project),
+})
 
 const mirrorShape = (method: MirrorMethod): MirrorShape =>
   method.kind === 'tracking' ? { Method: 'tracking' } : { Method: 'reading', Reason: shownText(method.reason) }

@@ -123,15 +123,18 @@ function recoveryAdvice(host: HostState, state: ClusterState): Phrase {
   const { name } = host.node
   if (hasLostDeployedService(host, state)) return [' ', restoreAdvice(name)]
   const hasFailover = projectServices(state.projects).some(({ ownership }) => ownership !== undefined)
-  if (isTakenOver(host, state) || (!hasFailover && deployedProjects(host).length === 0)) return undefined
+  if (isTakenOver(host, state) || (!hasFailover && deployedProjects(host, state).length === 0)) return undefined
   return phrase` If ${name} will not return, run ${code(`docker rollcall host replace ${shellWord(name)} USER@NEW`)}.`
 }
 
-const deployedProjects = (host: HostState): readonly string[] =>
-  readNetworks(instanceOn(host, privateNetworkService)?.service.meta)?.projects ?? []
+/** Without the isolated clones. */
+export function deployedProjects(host: HostState, { allProjects }: ClusterState): string[] {
+  const { projects = [] } = readNetworks(instanceOn(host, privateNetworkService)?.service.meta) ?? {}
+  return projects.filter((project) => !allProjects.some(({ name, clone }) => clone && name === project))
+}
 
 export function hasLostDeployedService(host: HostState, state: ClusterState): boolean {
-  const deployed = deployedProjects(host)
+  const deployed = deployedProjects(host, state)
   return (
     !isTakenOver(host, state) &&
     projectServices(state.projects).some(

@@ -4,6 +4,7 @@ import type { ChangeTimes, ClusterState } from '../cluster-state.ts'
 import type { OwnFacts } from '../own-facts.ts'
 import { openCluster } from './access-problems.ts'
 import { backupProblems } from './backup-problems.ts'
+import { backupTestProblems } from './backup-test-problems.ts'
 import { certificateProblems } from './certificate-problems.ts'
 import { buildProblems, leaderProblems, serverProblems, voteProblems } from './cluster-problems.ts'
 import { conflictProblems } from './conflict-problems.ts'
@@ -68,6 +69,7 @@ export function clusterProblems(state: ClusterState, times: ChangeTimes, now: nu
     ...voterProblems(state),
     ...unfinishedRestores(state),
     ...serviceBackupProblems(state, now),
+    ...backupTestProblems(state, now),
     ...jobProblems(state, now),
     ...containerProblems(state),
     ...unwellHosts(state),

@@ -4,6 +4,8 @@ import { newestBackupTime } from '../../api/backup-reports.ts'
 import { catalogSpelling } from '../../api/container-reports.ts'
 import { backlogShape } from '../../api/overview.ts'
 import { currentBacklog } from '../../api/ownership.ts'
+import { backupTestShape } from '../../api/plugin/backup-tests.ts'
+import { cloneText } from '../../api/plugin/clones.ts'
 import type {
   ProjectBackupShape,
   ProjectContainerShape,
@@ -12,7 +14,7 @@ import type {
   ProjectStatus,
 } from '../../api/project-shapes.ts'
 import { rfc3339Time } from '../../formats/go-time.ts'
-import { count, listed, shortened } from '../../lib/counts.ts'
+import { capitalized, count, listed, shortened } from '../../lib/counts.ts'
 import { plainText, plainTitle } from '../plain-text.ts'
 import type { Problem } from '../problems/problem.ts'
 import { backupCoverage } from './backup-coverage.ts'
@@ -39,7 +41,7 @@ export function projectShape(project: ProjectState, problems: readonly Problem[]
   const unreportedNote = `Health, exit codes, images and mounts on ${shortened(basic)} are not known, because the containers have not been reported yet. If this lasts, check the registrator there.`
   const status = worst(Services)
   const [other] = status === 'passing' || status === '' ? problems.flatMap(presentFaults(project)) : []
-  return {
+  const shape: ProjectShape = {
     Name: name,
     Status: other === undefined ? status : other.tone === 'bad' ? 'critical' : 'warning',
     Summary: other === undefined ? summary(project) : plainTitle(other.title),
@@ -47,7 +49,21 @@ export function projectShape(project: ProjectState, problems: readonly Problem[]
     Services,
     URLs: [...new Set(services.flatMap(({ containers }) => containers.flatMap(({ urls }) => urls)))].sort(),
     Notes: [...(basic.length > 0 ? [unreportedNote] : []), ...notes],
+    ...recordedShape(project),
   }
+  if (shape.Clone === undefined) return shape
+  return {
+    ...shape,
+    Status: '',
+    Summary: capitalized(cloneText(shape.Clone)),
+    Services: Services.map(({ Backup, ...service }) => ({ ...service, Problem: false })),
+    URLs: [],
+  }
+}
+
+export function recordedShape({ clone, backupTests }: ProjectState): Pick<ProjectShape, 'Clone' | 'BackupTests'> {
+  if (clone) return { Clone: { Source: clone.source, At: clone.at > 0 ? rfc3339Time(clone.at) : '' } }
+  return backupTests?.results.length ? { BackupTests: backupTests.results.map(backupTestShape) } : {}
 }
 
 /** A project that runs has no fault because of a takeover that is over, or because of a lost host whose problem lists the project. */
@@ -60,7 +76,8 @@ const presentFaults =
   }
 
 /** The problems of a project, of its registered services, and of the hosts on which its containers are unknown. */
-export function problemsOf({ name, services }: ProjectState, all: readonly Problem[]): Problem[] {
+export function problemsOf({ name, services, clone }: ProjectState, all: readonly Problem[]): Problem[] {
+  if (clone) return []
   const registered = new Set(services.map(({ qualifiedName }) => catalogSpelling(qualifiedName)))
   const unknown = services.flatMap(({ containers }) => containers.filter(({ condition }) => condition === 'unknown'))
   const concerns = ({ project, affectedProjects, service, host, projects, consequences = [] }: Problem): boolean => {

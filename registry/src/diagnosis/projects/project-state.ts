@@ -15,6 +15,7 @@ import { type HostProjects, type ProjectContainer, readProjects } from '../../ap
 import { mapSteps, type Steps } from '../../lib/steps.ts'
 import { type NodeName, privateNetworkService, type ServiceName } from '../../model.ts'
 import { type HostReport, isReportCurrent, reportOf } from '../../store/container-reports.ts'
+import type { RecordedProject } from '../../store/recorded-projects.ts'
 import type { UncopiedMounts } from '../../store/uncopied-mounts.ts'
 import type { HostState } from '../cluster-state.ts'
 import { type ContainerState, conditionOf, isActive, isServing } from './container-conditions.ts'
@@ -22,7 +23,7 @@ import { memberOwnerships, type UnitOwnership } from './failover-units.ts'
 import { backupsOf, currentBackups, type HostBackup } from './service-backups.ts'
 import { type ServiceFault, withFaults } from './service-faults.ts'
 
-export interface ProjectState {
+export interface ProjectState extends RecordedProject {
   name: string
   hosts: { name: NodeName; report: ProjectHostShape['Report'] }[]
   services: ProjectService[]
@@ -78,6 +79,7 @@ interface ProjectFacts {
   /** By `PROJECT/UNIT`. */
   ownerships?: ReadonlyMap<string, Ownership>
   uncopied?: UncopiedMounts
+  recorded?: ReadonlyMap<string, RecordedProject>
   scheduledJobs?: readonly (JobName & JobState)[]
 }
 
@@ -85,7 +87,7 @@ interface ProjectFacts {
 export function* projectStateSteps(
   hosts: readonly HostState[],
   reports: readonly HostReport[],
-  { hasLeader, hidesHosts, history = [], replaced, ownerships, uncopied, scheduledJobs = [] }: ProjectFacts,
+  { hasLeader, hidesHosts, history = [], replaced, ownerships, uncopied, recorded, scheduledJobs = [] }: ProjectFacts,
 ): Steps<ProjectState[]> {
   const announced = hosts.flatMap(({ node, instances }) => {
     const network = instances.find(({ service }) => service.name === privateNetworkService)
@@ -118,9 +120,12 @@ export function* projectStateSteps(
     scheduledJobs.filter(({ isPaused }) => !isPaused),
     ({ project }) => project,
   )
-  const names = new Set([...all.flatMap(({ projects }) => projects), ...activeJobs.keys()])
+  // A clone without containers can still have data.
+  const clones = [...(recorded ?? [])].flatMap(([name, { clone }]) => (clone ? name : []))
+  const names = new Set([...all.flatMap(({ projects }) => projects), ...activeJobs.keys(), ...clones])
   for (const name of [...names].sort(collator.compare)) {
-    const members = all.filter(({ projects }) => projects.includes(name))
+    const { clone, backupTests } = recorded?.get(name) ?? {}
+    const members = all.filter((host) => host.projects.includes(name) || host.name === clone?.host)
     const uncopiedSources = uncopied?.get(name)
     const containers = members
       .flatMap((host) =>
@@ -131,13 +136,14 @@ export function* projectStateSteps(
       .filter(({ projects }) => projects.includes(name))
       .map(({ host, containers }) => ({ host, containers: containers.filter(({ project }) => project === name) }))
     const commands = history.filter(({ Project }) => Project === name)
+    const services = yield* servicesOf(containers, backups, ownershipOf)
+    const hasRunningMove = commands.some(({ Action, Result }) => Action === 'move' && Result === 'running')
     states.push({
       name,
+      clone,
+      backupTests,
       hosts: members.map(({ name, report }) => ({ name, report })),
-      services: yield* withFaults(
-        yield* servicesOf(containers, backups, ownershipOf),
-        commands.some(({ Action, Result }) => Action === 'move' && Result === 'running'),
-      ),
+      services: clone ? services : yield* withFaults(services, hasRunningMove),
       containerIds: [...containers, ...(reported.get(name) ?? [])].map(({ id }) => id),
       lastCommand: commands[0],
       scheduledHosts: activeJobs.get(name)?.flatMap((job) => job.hosts.slice(0, 1)) ?? [],

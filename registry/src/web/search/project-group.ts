@@ -16,7 +16,7 @@ import { ResultCollector } from './search-group.ts'
 export function* searchedProjects(api: AgentApi): Steps<readonly ProjectState[]> {
   const { view } = api
   const hasNone = view.containerReports().value.length + view.locations(privateNetworkService).value.length === 0
-  return hasNone ? [] : (yield* clusterStateSteps(api)).projects
+  return hasNone ? [] : (yield* clusterStateSteps(api)).allProjects
 }
 
 /** @param isRegistered whether the catalog has a service of that name, which then remains the exact match */

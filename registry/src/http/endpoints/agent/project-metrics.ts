@@ -15,7 +15,8 @@ const projectMetrics = {
   project_backup_failed: '1 if the last backup to the target or its last verification failed, otherwise 0.',
 } as const
 
-export function projectFamilies(projects: readonly ProjectShape[]): NamedSeries[] {
+export function projectFamilies(all: readonly ProjectShape[]): NamedSeries[] {
+  const projects = all.filter(({ Clone }) => Clone === undefined)
   const problems = projects.map(({ Name: project, Status, Problems = [] }) =>
     gauge('project_problem', { project }, Number(Problems.length > 0 || Status === 'unknown')),
   )

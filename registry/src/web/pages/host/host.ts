@@ -53,7 +53,7 @@ async function host({ view, api, name, access, inSlices }: PageContext): Promise
   const times = new ChangeTimes(view)
   const { node } = host
   const checks = [...host.checks, ...host.instances.flatMap((instance) => instance.checks)]
-  const containers = state.projects
+  const containers = state.allProjects
     .flatMap((each) => containerRows(each))
     .filter(({ shape }) => shape.Host === node.name)
   const path = `/v1/health/node/${encodeURIComponent(node.name)}?pretty`

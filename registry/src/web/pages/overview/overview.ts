@@ -34,9 +34,9 @@ async function overview({ view, api, access, services, timeZone, inSlices }: Pag
   const problems = withPoolProblems(api, allProblems(api.identity.name, state, times, services))
   const facts = overviewOf(api, state, problems, services.clock.wall())
   const others = facts ? withOtherInstances(state).filter(({ instances }) => instances.length > 0) : []
-  const isEmpty = state.services.size + state.projects.length === 0
+  const isEmpty = state.services.size + state.allProjects.length === 0
   if (isEmpty && problems.length === 0 && access.extent !== 'everything') return nothingToSee('Overview')
-  const projects = facts ? await inSlices(projectViewSteps(state, problems)) : []
+  const projects = facts ? await inSlices(projectViewSteps(state.projects, problems)) : []
   const latest = recentEvents(view, eventsMax)
   return {
     title: 'Overview',

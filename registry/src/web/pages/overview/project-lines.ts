@@ -1,6 +1,7 @@
 /** One row for each project, with the columns of `docker rollcall status`. */
 import type { ProjectLineShape } from '../../../api/overview.ts'
 import { hostsText, projectHeads, standbyText } from '../../../api/overview-text.ts'
+import { cloneText } from '../../../api/plugin/clones.ts'
 import { projectAddress } from '../../../diagnosis/links.ts'
 import { type Content, type Html, html } from '../../html.ts'
 import { statusMark } from '../projects/status-marks.ts'
@@ -17,12 +18,12 @@ export function projectLines(projects: readonly ProjectLineShape[]): Html {
 }
 
 function row(project: ProjectLineShape): Html {
-  const { Name, Status, Text, Hosts, PossibleLoss, BackupAt } = project
+  const { Name, Status, Text, Hosts, PossibleLoss, BackupAt, Clone } = project
   const cells: Content[] = [
     hostsText(Hosts),
     standbyText(project),
     PossibleLoss,
     BackupAt === '' ? 'none' : ago(BackupAt),
   ]
-  return html`<tr id="line-${Name}"><td><a class="go" href="${projectAddress(Name)}">${Name}</a></td><td>${statusMark(Status)} ${Text}</td>${cells.map((cell) => html`<td>${cell || '–'}</td>`)}</tr>`
+  return html`<tr id="line-${Name}"><td><a class="go" href="${projectAddress(Name)}">${Name}</a></td><td>${statusMark(Status)} ${Clone ? cloneText(Clone) : Text}</td>${cells.map((cell) => html`<td>${cell || '–'}</td>`)}</tr>`
 }

@@ -1,9 +1,9 @@
 /** A project as pages show it: the shape that the API returns, with the project's problems and a flat list of its containers. */
 
 import type { ProjectShape } from '../../../api/project-shapes.ts'
-import type { ClusterState } from '../../../diagnosis/cluster-state.ts'
 import type { Problem } from '../../../diagnosis/problems/problem.ts'
 import { problemsOf, projectShape } from '../../../diagnosis/projects/project-shapes.ts'
+import type { ProjectState } from '../../../diagnosis/projects/project-state.ts'
 import { mapSteps, type Steps } from '../../../lib/steps.ts'
 import { deploymentTopics } from '../../../store/deployments.ts'
 import type { Topic } from '../../../store/view.ts'
@@ -27,7 +27,7 @@ export const projectTopics: readonly Topic[] = [
 
 /** @param problems all problems of the cluster, the worst first */
 export function projectViewSteps(
-  { projects }: Pick<ClusterState, 'projects'>,
+  projects: readonly ProjectState[],
   problems: readonly Problem[],
 ): Steps<ProjectView[]> {
   return mapSteps(projects, (project) => {

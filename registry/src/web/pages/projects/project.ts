@@ -15,6 +15,7 @@ import { problemList } from '../../parts/problem-list.ts'
 import { readResources } from '../../parts/resources/read-resources.ts'
 import { containerUsageTable, volumeTable } from '../../parts/resources/usage-tables.ts'
 import { backupList } from './backup-list.ts'
+import { backupTestList } from './backup-test-list.ts'
 import { dependencyDiagram } from './dependency-diagram.ts'
 import { projectHistorySteps } from './deployment-list.ts'
 import { failoverList } from './failover-list.ts'
@@ -33,10 +34,10 @@ const crumb = (name: string) => html`<p class="crumb"><a href="projects">Project
 
 async function project({ api, view, name, query, services, inSlices }: PageContext): Promise<Page> {
   const state = await inSlices(clusterStateSteps(api))
-  const projects = state.projects.filter((each) => each.name === name.toLowerCase())
+  const projects = state.allProjects.filter((each) => each.name === name.toLowerCase())
   const allProblems = clusterProblems(state, new ChangeTimes(view), services.clock.wall())
-  const [found] = await inSlices(projectViewSteps({ projects }, allProblems))
-  const names = state.projects.map((each) => each.name)
+  const [found] = await inSlices(projectViewSteps(projects, allProblems))
+  const names = state.allProjects.map((each) => each.name)
   const deployments = view.deployments().filter(({ deployment }) => deployment.Project === name.toLowerCase())
   const history = await inSlices(projectHistorySteps(deployments))
   if (found === undefined) return history ? formerProject(name.toLowerCase(), history) : missingProject(name, names)
@@ -59,9 +60,9 @@ ${serviceStates(shape, service)}</div>${logSection(Name, service)}
 <div class="project"><section><h2>Services by host</h2>${servicesByHost(found, query.get('q') ?? '', service)}</section>
 ${diagram && html`<section><h2>Dependencies</h2>${diagram}</section>`}</div>
 ${usage && html`<h2>Resources</h2>${usage}${resources.gaps}${volumeTable(resources, Name)}`}
-${failoverList(shape)}${backupList(shape)}
+${failoverList(shape)}${backupList(shape)}${backupTestList(shape)}
 ${Notes.length > 0 && html`<h2>Notes</h2><ul class="why text">${Notes.map((note) => html`<li>${note}</li>`)}</ul>`}
-${history && projectCommands(shape)}${history}
+${(history || shape.Clone) && projectCommands(shape)}${history}
 <h2>Recent events</h2>${events.length === 0 ? html`<p class="soft">No recent events.</p>` : eventList(events, { limit: eventsMax })}
 <p><a href="events?what=containers">All events of containers</a></p>`,
     topics: [...projectTopics, { kind: 'clusterEvents' }],

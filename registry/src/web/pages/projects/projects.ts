@@ -15,16 +15,16 @@ async function projects({ api, view, access, services, inSlices }: PageContext):
   const state = await inSlices(clusterStateSteps(api))
   const page = { title: 'Projects', topics: projectTopics, polled: true }
   const history = recentDeployments(view.deployments())
-  if (state.projects.length === 0)
+  if (state.allProjects.length === 0)
     return { ...page, content: html`${access.extent === 'everything' ? firstProject : noneVisible}${history}` }
   const all = await inSlices(
-    projectViewSteps(state, clusterProblems(state, new ChangeTimes(view), services.clock.wall())),
+    projectViewSteps(state.allProjects, clusterProblems(state, new ChangeTimes(view), services.clock.wall())),
   )
   const containers = all.flatMap((each) => each.containers)
   const hosts = new Set(all.flatMap(({ shape }) => shape.Hosts.map(({ Name }) => Name)))
   return {
     ...page,
-    content: html`<h1>${headline(all)}</h1><p class="sub">${count(all.length, 'multi-host Compose project')} with ${count(containers.length, 'container')} on ${count(hosts.size, 'host')}.</p>
+    content: html`<h1>${headline(all.filter(({ shape }) => shape.Clone === undefined))}</h1><p class="sub">${count(all.length, 'multi-host Compose project')} with ${count(containers.length, 'container')} on ${count(hosts.size, 'host')}.</p>
 ${projectTable(all)}${history}`,
   }
 }
