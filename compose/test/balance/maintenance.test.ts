@@ -1,4 +1,6 @@
 /** `host reboot` and `host replace` in a cluster with several projects. */
+import { projectRecordsPrefix } from 'registry/deployments'
+import { lockProject } from '../../deploy/src/store/project-lock.ts'
 import assert from 'node:assert/strict'
 import { textOf } from 'registry/client'
 import { parsePlannedWork, plannedWorkKey } from 'registry/planned-work'
@@ -103,6 +105,23 @@ describe('maintenance of a cluster with several projects', () => {
       }
       const output = await bench.expectHosts('host reboot --yes host1')
       assertMentions(output, 'have not started again: notes-web-1.')
+    })
+
+    it('neither stops at a command on an isolated clone, nor waits for its containers', async () => {
+      bench.settings = undefined
+      await applications.deploy('notes', {}, { web: { keys: { restart: 'no' } } })
+      const { kv } = bench.agent.client
+      const record = JSON.parse((await kv.text(`${projectRecordsPrefix}notes`))!)
+      const clone = { source: 'blog', host: 'host1', isIsolated: true }
+      await kv.put(`${projectRecordsPrefix}notes`, JSON.stringify({ ...record, clone }))
+      const lock = await lockProject(bench.cluster(), 'notes')
+      const { boot } = bench
+      bench.boot = async (host) => {
+        await boot.call(bench, host)
+        bench.containerOn('host1', 'web')!.State = 'exited'
+      }
+      const output = await bench.expectHosts('host reboot --yes host1').finally(() => lock.release())
+      assert.doesNotMatch(output, /notes-web-1/)
     })
   })
 

@@ -112,10 +112,10 @@ export async function awaitNoObstacle(
   }
 }
 
-/** A deployment suspends its project's units, so no standby could take over. */
+/** A deployment suspends its project's units, so no standby could take over. An isolated clone has no units. */
 export async function runningDeployment({ records, registry }: Resources): Promise<string | undefined> {
-  for (const project of (await records.projects()).keys())
-    if ((await inRegistry(() => registry.kv.get(lockPrefix + project))).value?.Session)
+  for (const [project, { clone }] of await records.projects())
+    if (!clone?.isIsolated && (await inRegistry(() => registry.kv.get(lockPrefix + project))).value?.Session)
       return `another command is changing project ${project}; try again when that command has ended`
   return undefined
 }
@@ -142,8 +142,8 @@ export function unreadyStandby(units: readonly OwnedUnit[]): string | undefined 
 
 /** Gives each project's revisions two hosts that are not drained. The end of a deployment also chooses missing receivers of backups. */
 export async function spreadCopies(cluster: Resources): Promise<void> {
-  for (const [project, { move, restore }] of await cluster.records.projects()) {
-    if (move || restore) continue
+  for (const [project, { move, restore, clone }] of await cluster.records.projects()) {
+    if (move || restore || clone?.isIsolated) continue
     const deployment = await beginDeployment(cluster, project)
     await deployment.revisions.follow({ verifiesCopies: true }).finally(() => deployment.end())
   }

@@ -123,6 +123,8 @@ export interface Site {
 
 export interface ContainerState {
   name: string
+  /** '' outside Compose. */
+  project: string
   /** `starting` means that the health check has not passed yet. */
   state: 'running' | 'starting' | 'stopped'
 }

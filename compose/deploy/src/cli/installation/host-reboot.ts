@@ -105,7 +105,7 @@ export async function rebootHosts(laptop: Laptop, options: HostOptions): Promise
     const { running, obstacle } = await announcement.withCluster(name, (cluster) =>
       withoutNewRuns(cluster, name, async () => {
         await own.handOver(cluster, seconds)
-        const before = { bootMark: await machine.bootMark(), running: await runningContainers(host) }
+        const before = { bootMark: await machine.bootMark(), running: await runningContainers(cluster, host) }
         const turnObstacle = await awaitNoObstacle(laptop.clock, seconds, () => turn.take())
         if (turnObstacle) fail(`${name} was not rebooted: ${turnObstacle}`)
         return { ...before, obstacle: await reboot(laptop.clock, host, before, seconds).finally(() => turn.release()) }
@@ -158,10 +158,12 @@ function turnTitle({ name, machine }: Server, units: readonly OwnedUnit[]): stri
 const returnAdvice = (commands: readonly string[]): string[] =>
   commands.length > 0 ? [`To return the projects afterwards, run ${listOf(commands.map((each) => `"${each}"`))}.`] : []
 
-/** Leaves out the placeholders of standbys, because the recovery process recreates them. */
-async function runningContainers({ machine }: Server): Promise<string[]> {
+/** Leaves out the placeholders of standbys, because the recovery process recreates them, and isolated clones, which nobody needs. */
+async function runningContainers({ records }: Resources, { machine }: Server): Promise<string[]> {
+  const projects = await records.projects()
   return (await machine.containerStates())
     .filter(({ name, state }) => state !== 'stopped' && !name.startsWith(placeholderPrefix))
+    .filter(({ project }) => !projects.get(project)?.clone?.isIsolated)
     .map(({ name }) => name)
 }
 

@@ -230,13 +230,14 @@ export class SshMachine implements HostMachine {
   }
 
   async containerStates(): Promise<ContainerState[]> {
-    const format = '{"name":{{json .Names}},"state":{{json .State}},"status":{{json .Status}}}'
+    const format = '{"name":{{json .Names}},"project":{{json (.Label "com.docker.compose.project")}},"state":{{json .State}},"status":{{json .Status}}}'
     const lines = linesOf(await this.#must('list the containers', docker`ps -a --format ${format}`))
     return lines
       .filter((line) => line.startsWith('{'))
-      .map((line): { name: string; state: string; status: string } => JSON.parse(line))
-      .map(({ name, state, status }) => ({
+      .map((line): { name: string; project: string; state: string; status: string } => JSON.parse(line))
+      .map(({ name, project, state, status }) => ({
         name,
+        project,
         state: /^(created|exited|dead)$/.test(state)
           ? 'stopped'
           : status.endsWith('(health: starting)')
