@@ -68,7 +68,7 @@ export const testRows: readonly TestRow[] = [
   ['compose/test/{database-volumes,host-files,local-mounts}', 'ci', 'deploy', 3],
   ['compose/test/recorded-modes', 'ci', 'deploy', 15],
   ['compose/test/{backup-evacuation,history-passes,unit-history}', 'ci', 'deploy', 7],
-  ['compose/test/{backup-ls,keep-backups,lowered-protection,lying-dates}', 'ci', 'deploy', 5],
+  ['compose/test/{backup-ls,keep-backups,lowered-protection,lying-dates,test-backups}', 'ci', 'deploy', 5],
   ['compose/test/{backup-remove,receiver-room}', 'ci', 'deploy', 4],
   ['compose/test/{mirror-commands,mirror-libraries,mirror-settings,mirrors}', 'ci', 'deploy', 20],
   ['compose/test/{takeover-copies,handovers,tracked-rounds}', 'ci', 'deploy', 20],

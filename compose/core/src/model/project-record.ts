@@ -1,5 +1,6 @@
 /** The records of projects and volumes, which `store/records.ts` keeps in the registry. Field names are stored; never rename them. */
 
+import type { TestInterval } from 'registry/backup-tests'
 import type { Millis } from 'registry/model'
 import type { BackupAssignment, RestoreRecord, UpdateMark } from './backups/backup-records.ts'
 import { type DataModes, dataModesAt, type HostDataModes } from './data-modes.ts'
@@ -127,6 +128,8 @@ export interface ProjectRecord {
   backups?: Record<string, BackupAssignment>
   /** From `x-rollcall.keep-backups` at the last deployment, or its default. */
   keepBackups?: Millis
+  /** From `x-rollcall.test-backups` at the last deployment. The agents read the field. */
+  testBackups?: TestInterval
   /** The highest epoch of the backups. Outlasts `backups`. */
   backupEpoch?: number
   /** By service, or `wholeProject`: the highest epoch of the backups whose data `down --volumes` or `forget` has given up. */

@@ -134,6 +134,7 @@ export const projectSchema = (project: string): z.ZodMiniType =>
     dataModes: z.optional(textMap),
     backups: z.optional(z.record(text, assignment)),
     keepBackups: z.optional(z.number().check(z.positive())),
+    testBackups: z.optional(z.object({ interval: z.number().check(z.positive()), since: z.number() })),
     backupEpoch: z.optional(z.int()),
     discardedBackups: z.optional(z.record(text, z.int())),
     updateMarks: z.optional(z.array(updateMark)),

@@ -1,6 +1,9 @@
-/** The ages of backups, and the values of `x-rollcall.keep-backups`. These values are rounded up to whole days, so that the backups reach back far enough. Pure. */
+/**
+ * The ages of backups, and the values of `x-rollcall.keep-backups` and `test-backups`. These values are rounded up to whole days, so that
+ * the backups reach back far enough. Pure.
+ */
 import type { Millis } from 'registry/model'
-import { typedText } from 'registry/typed-values'
+import { typedText, typedTruth } from 'registry/typed-values'
 import { durationIn, intervalText } from './backup-policy.ts'
 
 const day: Millis = 86_400_000
@@ -54,6 +57,15 @@ export function keepForAdvice(text: string): string {
     return `expected a duration with a unit, such as ${number}d, and not a number of backups`
   return range
 }
+
+/** Undefined for an invalid text. */
+export const testIntervalIn = (text: string): Millis | 'off' | undefined =>
+  typedTruth(text).value === false ? 'off' : keepForIn(text)
+
+export const testIntervalAdvice = (text: string): string =>
+  partsOf(text).unit === 'm' && keepForIn(monthsText(partsOf(text).number))
+    ? keepForAdvice(text)
+    : `expected a duration from 1d to ${yearsMax}y, such as 1w or 1 month, or off`
 
 /** Such as `90d`, `6 months` or `1y`. */
 export function keepForText(keepFor: Millis): string {

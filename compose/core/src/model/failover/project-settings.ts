@@ -3,7 +3,7 @@ import type { Millis } from 'registry/model'
 import { nearestWord } from 'registry/nearest-word'
 import { typedTruth } from 'registry/typed-values'
 import { durationIn, intervalAdvice, intervalIn, intervalText } from '../backups/backup-policy.ts'
-import { keepForAdvice, keepForIn } from '../backups/keep-backups.ts'
+import { keepForAdvice, keepForIn, testIntervalAdvice, testIntervalIn } from '../backups/keep-backups.ts'
 import type { ComposeProject } from '../placement/compose-project.ts'
 import { lossAdvice, lossRange } from './failover-policy.ts'
 
@@ -25,6 +25,8 @@ interface ProjectSettings {
   backup: string | undefined
   /** Set by `keep-backups`: how far back the backups reach. */
   keepFor?: Millis | undefined
+  /** Set by `test-backups`: how old the result of `backup test` may be. */
+  testInterval?: Millis | 'off' | undefined
   /** Set by `prune-images`: the bytes of build cache that `up` leaves. */
   cleanup?: { buildCacheMax: number } | undefined
   /** Set by `rolling`. ROLLCALL_ROLLING overrides the key. */
@@ -44,6 +46,7 @@ export const settingKeys = [
   'takeover-after',
   'backup',
   'keep-backups',
+  'test-backups',
   'max-data-loss',
   'mirror-interval',
   'data',
@@ -80,6 +83,7 @@ export function settingsOf(project: ComposeProject): ProjectSettings {
   const isOn = read('failover', (text) => typedTruth(text).value, 'expected true or false')
   const backup = read('backup', (text) => (intervalIn(text) === undefined ? undefined : text), intervalAdvice)
   const keepFor = read('keep-backups', keepForIn, keepForAdvice(`${values.get('keep-backups')}`))
+  const testInterval = read('test-backups', testIntervalIn, testIntervalAdvice(`${values.get('test-backups')}`))
   const takeoverAfter =
     read(
       'takeover-after',
@@ -112,6 +116,7 @@ export function settingsOf(project: ComposeProject): ProjectSettings {
     failover: isOn ? { takeoverAfter, lossMax, ...(mirrorInterval && { mirrorInterval }) } : undefined,
     backup,
     ...(keepFor && { keepFor }),
+    ...(testInterval && { testInterval }),
     ...(isRolling && { isRolling }),
     faults,
   }

@@ -50,6 +50,7 @@ function nameOf({ place, lower, removal }: AbsentSetting): string {
 
 function lossText(loss: AbsentSetting['loss'], settings: readonly AbsentSetting[]): string {
   if (loss === 'history') return `delete the backups that are older than ${settings[0]?.lower['keep-backups']}`
+  if (loss === 'tests') return 'end the alert for an overdue backup test'
   return `end the ${loss} of ${listOf(settings.map(({ service }) => service).sort())}`
 }
 

@@ -1,4 +1,4 @@
-/** Finds the settings whose absence would end backups, end failover or shorten the history of a project. Pure. */
+/** Finds the settings whose absence would end backups, failover or the alert for missing tests, or shorten the history of a project. Pure. */
 
 import { backupLabel, intervalText, turnsBackupsOff } from 'rollcall-core/model/backups/backup-policy'
 import { wholeProject } from 'rollcall-core/model/backups/backup-records'
@@ -26,8 +26,8 @@ import {
 
 /** The values are in the syntax of their file. */
 export interface AbsentSetting {
-  loss: 'failover' | 'backups' | 'history'
-  /** '' for the history, which belongs to the whole project. */
+  loss: 'failover' | 'backups' | 'history' | 'tests'
+  /** '' for the history and the tests, which belong to the whole project. */
   service: string
   place: 'key' | 'label' | 'variable'
   /** The settings that keep the protection. */
@@ -70,8 +70,8 @@ export function absentSettings(record: ProjectRecord, model: Model, services: re
   const makesBackups =
     backups.length > 0 ||
     Object.keys(model.project.services).some((service) => backupsOf(protectionIn(record, model, service)))
-  const history = makesBackups ? absentHistory(record, model) : undefined
-  return [...failovers, ...backups, ...(history ? [history] : [])]
+  const ofProject = makesBackups ? [absentHistory(record, model), absentTests(record, model)] : []
+  return [...failovers, ...backups, ...ofProject.filter((each) => each !== undefined)]
 }
 
 /** Undefined for a new service, and for a removed service that has left no data. */
@@ -191,6 +191,17 @@ function absentHistory(record: ProjectRecord, { project }: Model): AbsentSetting
     place: 'key',
     former: { 'keep-backups': keepForText(keepBackups) },
     lower: { 'keep-backups': keepForText(defaultKeepFor) },
+  }
+}
+
+function absentTests({ testBackups }: ProjectRecord, { project }: Model): AbsentSetting | undefined {
+  if (testBackups === undefined || project.isFromContainers || givesSetting(project, 'test-backups')) return undefined
+  return {
+    loss: 'tests',
+    service: '',
+    place: 'key',
+    former: { 'test-backups': keepForText(testBackups.interval) },
+    lower: { 'test-backups': 'off' },
   }
 }
 

@@ -1,6 +1,6 @@
 /**
- * Writes `x-rollcall.keep-backups` into the project's record, from which the hosts get the value with their plans. Only an explicit
- * value shortens the history, so a rollback, a restore and a move keep it.
+ * Writes `x-rollcall.keep-backups` and `test-backups` into the project's record. The hosts get the first value with their plans, and the
+ * agents read the second. Only an explicit value lowers either setting, so a rollback, a restore and a move keep both.
  */
 import type { Millis } from 'registry/model'
 import { backupPolicyOf } from 'rollcall-core/model/backups/backup-policy'
@@ -35,6 +35,7 @@ export class RecordedRetention {
     if (shortening && phase !== 'deployed') return
     if (shortening) this.#project.warn(shortening)
     if (hasBackups(record, model)) record.keepBackups = keepFor
+    noteTestInterval(record, model)
     this.#model = model
   }
 
@@ -42,12 +43,14 @@ export class RecordedRetention {
   conclude(): void {
     const { state } = this.#project
     const { record } = state
-    // The value would keep the record of a removed project alive.
-    if (record.containers.length === 0 && highestEpochOf(record) === 0) delete record.keepBackups
+    // The values would keep the record of a removed project alive.
+    if (record.containers.length === 0 && highestEpochOf(record) === 0) {
+      delete record.keepBackups
+      delete record.testBackups
+    }
     if (this.#model === undefined) return
     const involved = Object.keys(record.recoveryHosts ?? {})
-    const unused = unusedWarning(record, this.#model)
-    if (unused) this.#project.warnEachTime(unused)
+    for (const warning of unusedWarnings(record, this.#model)) this.#project.warnEachTime(warning)
     if ((record.keepBackups ?? defaultKeepFor) === this.#formerValue) return
     for (const host of involved.filter((name) => state.unobservedHosts.includes(name)))
       this.#project.warn(
@@ -56,13 +59,18 @@ export class RecordedRetention {
   }
 }
 
-/** What `up` would say about the setting. */
+function noteTestInterval(record: ProjectRecord, model: ProjectModel): void {
+  const { testInterval } = settingsOf(model.project)
+  if (testInterval === 'off' || !hasBackups(record, model)) delete record.testBackups
+  else if (testInterval !== undefined)
+    record.testBackups = { interval: testInterval, since: record.testBackups?.since ?? Date.now() }
+}
+
+/** What `up` would say about the settings. */
 export function retentionWarnings(record: ProjectRecord, model: ProjectModel): string[] {
   if (settingsOf(model.project).faults.length > 0) return []
-  const unused = unusedWarning(record, model)
-  if (unused) return [unused]
   const shortening = shorteningWarning(record, model)
-  return shortening ? [shortening] : []
+  return shortening ? [shortening] : unusedWarnings(record, model)
 }
 
 /** The model lacks the services of inactive profiles. */
@@ -82,7 +90,12 @@ function shorteningWarning(record: ProjectRecord, model: ProjectModel): string |
   return `${key} gets shorter, ${change}, so the hosts will delete the older backups of project ${model.project.name}. To keep those backups, deploy with "keep-backups: ${keepForText(former)}".`
 }
 
-function unusedWarning(record: ProjectRecord, model: ProjectModel): string | undefined {
-  if (settingsOf(model.project).keepFor === undefined || hasBackups(record, model)) return undefined
-  return `${key} has no effect, because project ${model.project.name} has no backups. Add "backup: 1h" to ${settingsKey}.`
+function unusedWarnings(record: ProjectRecord, model: ProjectModel): string[] {
+  const { keepFor, testInterval } = settingsOf(model.project)
+  const unused = Object.entries({ 'keep-backups': keepFor, 'test-backups': testInterval })
+    .filter(([, value]) => typeof value === 'number' && !hasBackups(record, model))
+    .map(([name]) => `${settingsKey}.${name}`)
+  return unused.map(
+    (name) => `${name} has no effect, because project ${model.project.name} has no backups. Add "backup: 1h" to ${settingsKey}.`,
+  )
 }
