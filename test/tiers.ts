@@ -45,6 +45,8 @@ export const testRows: readonly TestRow[] = [
     10,
   ],
   ['compose/test/restores', 'ci', 'deploy', 120],
+  ['compose/test/clones/{backup-test,clone,staging}', 'ci', 'deploy', 15],
+  ['compose/test/clones/port-forwards', 'default', 'deploy'],
   ['compose/test/{failover,retention}-histories', 'ci', 'deploy', 20],
   ['compose/test/backup-months', 'ci', 'deploy', 90],
   ['compose/test/job-sequences', 'ci', 'deploy', 90],
