@@ -400,6 +400,19 @@ describe('a clone', () => {
       assert.equal(site.data('shop'), 'saved saved')
     })
 
+    for (const isEmptied of [false, true])
+      it(`has an absolute path beside the project's directory${isEmptied ? ' from a backup, if the path was empty' : ''}`, async () => {
+        put(bench.directory, { code: 'deployed' })
+        await site.deploy({ web: { volumes: ['.:/app', '/srv/media:/media'] } })
+        await backUp()
+        site.store('shop', 'replaced')
+        if (isEmptied) fs.rmSync(bench.pathOf('web', '/media/file'))
+        await bench.expect('restore --yes shop')
+        await bench.expect('clone shop copy --set-aside')
+        assert.equal(site.read('copy', 'web', '/app/file'), 'replaced')
+        assert.equal(site.read('copy', 'web', '/media/file'), isEmptied ? 'saved' : 'replaced')
+      })
+
     it('has the writes that a takeover has lost', async () => {
       bench.settings = { failover: true, 'takeover-after': '20s', backup: '2m' }
       await bench.protect()

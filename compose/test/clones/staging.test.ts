@@ -95,6 +95,15 @@ describe('a project that began as a clone', () => {
       assert.equal(site.data('staging'), 'later saved')
     })
 
+    it('gets new data in a directory that only a service outside the clone writes', async () => {
+      await site.deploy({ ...shop, front: { volumes: ['./uploads:/static:ro'] } })
+      await bench.expect('clone shop staging front')
+      assert.equal(site.read('staging', 'front', '/static/file'), 'saved')
+      site.store('shop', 'later')
+      await bench.expect('clone --replace --yes shop staging')
+      assert.equal(site.read('staging', 'front', '/static/file'), 'later')
+    })
+
     it('keeps its data after down, and gets containers again from --replace', async () => {
       await prepare()
       site.store('staging', 'edited')

@@ -20,7 +20,7 @@ import type { LockedProject } from '../projects/locked-project.ts'
 import { mountsOn } from '../relocation/mounted-paths.ts'
 import { type CopiedItem, emptyPlan, type RestorePlan } from '../restores/restore-plan.ts'
 import type { RestoreTarget } from '../restores/restore-targets.ts'
-import { type LocatedData, locateData, type RestoredItem, restoredItemsOf } from '../restores/restored-items.ts'
+import { depthOf, type LocatedData, locateData, type RestoredItem, restoredItemsOf } from '../restores/restored-items.ts'
 import type { CloneSource, PastService } from './clone-source.ts'
 
 /** The data that one takeover, restore or move has set aside on one host. */
@@ -178,9 +178,11 @@ async function planCopies(
   const keys = onHost.map((data) => origins.get(data)?.wanted.key ?? '')
   const found = await source.recovery.call(host, 'matchSetAside', names, keys)
   const all = onHost.flatMap((data, at) => (found[at] ? { ...data, setAside: found[at] as SetAsideData } : []))
-  const copies = all.filter(
-    (each) => !all.some((other) => other !== each && isWithin(each.item.place.path, other.item.place.path)),
-  )
+  const includes = (outer: CopiedItem, inner: CopiedItem): boolean =>
+    outer.setAside.name === inner.setAside.name && isWithin(inner.item.place.path, outer.item.place.path)
+  const copies = all
+    .filter((each) => !all.some((other) => other !== each && includes(other, each)))
+    .sort((one, other) => depthOf(one) - depthOf(other))
   if (copies.length === 0)
     throw new PluginError(
       404,

@@ -6,7 +6,8 @@ import { timeText } from 'rollcall-core/model/backups/backup-order'
 import { unfinishedRestore } from 'rollcall-core/model/backups/backup-records'
 import { mountListOf } from 'rollcall-core/model/backups/mount-list'
 import { messageOf, PluginError, Refusal } from 'rollcall-core/model/errors'
-import { composeIdentity } from 'rollcall-core/model/labels'
+import { pathOnHost } from 'rollcall-core/model/host-paths'
+import { composeIdentity, mountsInLabels } from 'rollcall-core/model/labels'
 import { listOf, union } from 'rollcall-core/model/lists'
 import { serviceRecordIn } from 'rollcall-core/model/observed-record'
 import { type CloneRecord, emptyProjectRecord, type ProjectRecord } from 'rollcall-core/model/project-record'
@@ -183,10 +184,12 @@ export async function planReplacement(
     const service = serviceOf(container)
     const list = mountListOf(container)
     // A clone also has the data that only the services outside the clone write.
-    const isOwn = (source: string): boolean => clone.isIsolated && source.includes(`/${name}/files/host-paths/`)
+    const ownPaths = mountsInLabels(container.Labels).flatMap((mount) =>
+      mount.isData ? pathOnHost({ project: name, adoptedDirectory: undefined }, mount) : [],
+    )
     const mounts = list.mounts.map((each) => ({
       ...each,
-      RW: each.RW || (clone.isIsolated && each.Type === 'volume') || isOwn(each.Source),
+      RW: each.RW || (clone.isIsolated && (each.Type === 'volume' || ownPaths.includes(each.Source))),
     }))
     return { service, host: deployment.reachableHost(host, service), dataHost: '', mounts: [{ ...list, mounts }] }
   })

@@ -36,7 +36,7 @@ import { startContainer } from '../revisions/rollback.ts'
 import { discard } from '../updates/replacement.ts'
 import { lacksContent } from './marked-data.ts'
 import { type Recreation, specificationsOf } from './recreation.ts'
-import type { RestorePlan } from './restore-plan.ts'
+import type { CopiedItem, RestorePlan } from './restore-plan.ts'
 import { restoredHosts, restoredTimes } from './restore-text.ts'
 import { changedData, depthOf, type RestoredItem } from './restored-items.ts'
 import { ownImageOf } from './service-versions.ts'
@@ -163,6 +163,16 @@ async function download(resources: Resources, deployment: Deployment, plan: Rest
     const isInner = downloads.some((other) => other !== each && isWithin(each.item.place.path, other.item.place.path))
     return [each.host.name, isInner && depthOf(each), each.choice.backup.service, momentOf(each.choice.backup)].join()
   }
+  const copy = async (items: readonly CopiedItem[]): Promise<void> => {
+    for (const { host, item, setAside } of items) {
+      resources.log(`Copying ${setAside.name} on ${host.name}`)
+      await recovery.call(host, 'copySetAside', state.name, item, setAside)
+    }
+  }
+  const { inner = [], outer = [] } = Object.groupBy(plan.copies, ({ item }) =>
+    downloads.some((other) => isWithin(item.place.path, other.item.place.path)) ? 'inner' : 'outer',
+  )
+  await copy(outer)
   for (const batch of Map.groupBy(downloads, batchOf).values()) {
     const {
       host,
@@ -174,10 +184,7 @@ async function download(resources: Resources, deployment: Deployment, plan: Rest
       return recovery.call(host, 'download', source, backup, snapshot, items, state.name)
     })
   }
-  for (const { host, item, setAside } of plan.copies) {
-    resources.log(`Copying ${setAside.name} on ${host.name}`)
-    await recovery.call(host, 'copySetAside', state.name, item, setAside)
-  }
+  await copy(inner)
   for (const { host, services } of plan.recreations)
     for (const version of services.values()) {
       const { revision, backedUp } = version
