@@ -8,9 +8,7 @@ a restore keeps the present data aside, and starts the same containers with the 
     Downloading the backup of db from host1
     Stopping shop-reader-1 on host2
     Stopping shop-db-1 on host2
-    When you no longer need the previous data, run as root on host2:
-      docker volume rm ID.rollcall-moved-shop-TIME
-      docker volume rm shop_rows.rollcall-moved-shop-TIME
+    When you no longer need the previous data on host2, run "docker rollcall prune shop".
     Starting shop-db-1 on host2
     Starting shop-reader-1 on host2
     Restored db on host2 to its state of TIME.

@@ -67,17 +67,17 @@ export function fileTests(cluster: DeployCluster): void {
       'host2',
       'rm -r /shared/d /code/cache; for each in /shared/a /anonymous/new /state /srv/a; do echo later >$each; done',
     )
-    const output = await cluster.type('docker rollcall restore --yes wiki app 2>&1')
+    await cluster.type('docker rollcall restore --yes wiki app')
     assert.equal(listing('host2'), original)
     assert.ok(Number.parseInt(inApp('host2', 'du -k /shared/sparse'), 10) < 10_000)
     assert.equal(hosts.type('host2', 'docker exec wiki-sidecar-1 cat /shared/d/b'), '/shared/a')
-    const old = /docker volume rm (wiki_shared\S+)/.exec(output)?.[1] ?? assert.fail(output)
+    const old = hosts.type('host2', 'docker volume ls -q --filter name=wiki_shared.rollcall-moved-')
     assert.equal(hosts.type('host2', `docker run --rm -u 0 -v ${old}:/old rollcall/redis cat /old/a`), 'later')
   })
 
   it('restore the service with its sidecar on another host, where `up` leaves it running', async () => {
     const output = await cluster.type('docker rollcall restore --yes wiki app --host host3 2>&1')
-    assertMentions(output, 'as root on host2', 'docker volume rm wiki_shared')
+    assertMentions(output, 'previous data on host2', 'docker rollcall prune wiki')
     assert.deepEqual([wiki.layout(), listing('host3')], [{ app: 'host3', sidecar: 'host3' }, original])
     // Compose recreates the sidecar, because its configuration hash covers the ID of the app's container.
     const app = () => wiki.containers().filter(({ name }) => name === 'wiki-app-1')
@@ -101,6 +101,11 @@ export function fileTests(cluster: DeployCluster): void {
     await cluster.type('docker rollcall restore wiki app --to fetched')
     for (const [file, content] of Object.entries({ 'shared/_data/d/b': '/shared/a\n', 'state/state': '/state\n' }))
       assert.equal(readFileSync(cluster.pathOn('host1', `/var/local/fetched/${file}`), 'utf8'), content)
+  })
+
+  it('fetch one file with --path', async () => {
+    await cluster.type('docker rollcall restore wiki app --path /shared/d/b --to fetched-file')
+    assert.equal(readFileSync(cluster.pathOn('host1', '/var/local/fetched-file'), 'utf8'), '/shared/a\n')
   })
 
   for (const fault of ['process', 'hang', 'both', 'container'])
@@ -148,9 +153,10 @@ export function fileTests(cluster: DeployCluster): void {
     const log = hosts.type('host1', 'docker logs rollcall-recovery')
     inDb('echo damaged >/rows/file')
     const output = await cluster.type('docker rollcall restore --yes store db 2>&1')
-    const removal = /docker volume rm \S+/.exec(output)?.[0] ?? assert.fail(output)
+    const removal = /docker rollcall prune store/.exec(output)?.[0] ?? assert.fail(output)
     assert.equal(inDb('cat /rows/file'), 'orders')
-    hosts.type('host1', removal)
+    await cluster.type(`${removal} --yes --allow-data-loss`)
+    assert.equal(hosts.type('host1', 'docker volume ls -q --filter name=.rollcall-moved-store-'), '')
     assert.equal(inDb('cat /rows/file'), 'orders')
     assert.match(log, /backed up store\.db .* with a pause of [1-9]/)
     await store.compose('down --volumes')

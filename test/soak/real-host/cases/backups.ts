@@ -46,10 +46,10 @@ export function backupTests(): void {
     inDatabase('echo saved >/first/note')
     const time = / at (\S+Z):/.exec(inProject('docker rollcall backup now notes db'))?.[1]
     inDatabase('rm /first/note')
-    const removals =
-      inProject(`docker rollcall restore --yes notes db --at ${time}`).match(/docker volume rm \S+/g) ?? []
-    assert.deepEqual([inDatabase('cat /first/note'), removals.length], ['saved', 2])
-    for (const command of removals) docker('host3', command.replace('docker ', ''))
+    inProject(`docker rollcall restore --yes notes db --at ${time}`)
+    assert.equal(inDatabase('cat /first/note'), 'saved')
+    const output = inProject('docker rollcall prune --yes --allow-data-loss notes')
+    assert.equal(output.match(/^Deleted \S+\.rollcall-moved-/gm)?.length, 2)
     inProject('docker rollcall compose down --volumes')
     assert.equal(docker('host3', 'ps -aq --filter name=rollcall-recovery --filter name=rollcall-thaw'), '')
     await untilWorking()

@@ -12,3 +12,6 @@ export const readOnlyAdvice = (mount: Mount): string =>
 
 export const abandonAdvice = (host: string): string =>
   `If ${host} has failed permanently, run "docker rollcall abandon ${host}".`
+
+export const pruneAdvice = (project: string, host: string): string =>
+  `When you no longer need the previous data on ${host}, run "docker rollcall prune ${project}".`

@@ -18,6 +18,7 @@ import { messageOf, Refusal } from 'rollcall-core/model/errors'
 import { failoverBackups, settingsKey } from 'rollcall-core/model/failover/project-settings'
 import { union } from 'rollcall-core/model/lists'
 import type { HostContainer } from 'rollcall-core/model/observed-record'
+import { pruneAdvice } from 'rollcall-core/model/placement/wording'
 import { dataModesOn, highestEpochOf } from 'rollcall-core/model/project-record'
 import { inRegistry } from 'rollcall-core/store/in-registry'
 import type { Completed } from '../../model/completed-step.ts'
@@ -164,8 +165,7 @@ export class ProjectBackups {
       if (state.otherContainers.some(({ value }) => ids.includes(value.Id))) {
         const modes = dataModesOn(state.name, state.record, host.name)
         const removals = await this.#deployment.recovery.call(host, 'retire', state.name, ids, modes)
-        if (removals.length > 0)
-          log([`When you no longer need the old data, run as root on ${name}:`, ...removals].join('\n  '))
+        if (removals.length > 0) log(pruneAdvice(state.name, name))
       }
       for (const id of ids) {
         await inRegistry(() => registry.kv.delete(replacedKey(id)))

@@ -14,6 +14,7 @@ import { markFinished } from 'rollcall-core/model/jobs/finished-jobs'
 import { pathsLabel } from 'rollcall-core/model/labels'
 import { listOf, union } from 'rollcall-core/model/lists'
 import { isAnonymousVolume, serviceRecordIn } from 'rollcall-core/model/observed-record'
+import { pruneAdvice } from 'rollcall-core/model/placement/wording'
 import { requestedMounts } from 'rollcall-core/model/requested-project'
 import type { KeptImage, KeptMount } from 'rollcall-core/model/revision'
 import { jsonLabel } from 'rollcall-core/model/stored-json'
@@ -350,8 +351,7 @@ async function swapData(
       throw new Refusal(`${host.name}: ${result.refusal}`)
     }
     if (result.emptyDirectories.length > 0) emptyDirectories.set(host, result.emptyDirectories)
-    if (result.removals.length > 0)
-      log([`When you no longer need the previous data, run as root on ${host.name}:`, ...result.removals].join('\n  '))
+    if (result.removals.length > 0) log(pruneAdvice(deployment.state.name, host.name))
     const included = restored
       .filter((each) => each.host === host && each.isIncluded)
       .map((each) => ({
