@@ -75,7 +75,9 @@ export class Scheduler {
         return []
       }
     })
+    const former = this.#uploads
     this.#uploads = plans.flatMap(({ jobs }) => jobs.flatMap((job) => uploadsOf(context, job)))
+    this.#startNewTargets(former)
     this.intervals.uploads = this.#uploads
     this.upkeep.reload({
       received: plans.flatMap(({ received }) => received),
@@ -207,6 +209,20 @@ export class Scheduler {
       }
     }
     await Promise.all([...Map.groupBy(unknown, ({ target }) => target).values()].map(listInTurn))
+  }
+
+  /** The first delay is for a service that has just started. A target that is added later need not wait again. */
+  #startNewTargets(former: readonly UploadTask[]): void {
+    for (const task of this.#uploads.filter(({ isFurtherTarget }) => isFurtherTarget)) {
+      const siblings = former.filter(
+        (each) => repositoryNameOf(each) === repositoryNameOf(task) && each.epoch === task.epoch,
+      )
+      const hasWaited = ({ key, firstDelay }: UploadTask): boolean => {
+        const { at, since } = this.#history.stateOf(key)
+        return at > 0 || since + firstDelay <= this.#context.now()
+      }
+      if (siblings.every(({ key }) => key !== task.key) && siblings.some(hasWaited)) this.#makeDue(task)
+    }
   }
 
   #makeDue({ key, firstDelay }: UploadTask): void {

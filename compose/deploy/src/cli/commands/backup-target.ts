@@ -6,6 +6,7 @@ import { intervalAdvice, intervalIn, intervalText } from 'rollcall-core/model/ba
 import { addedTargets, type BackupSettings, type FurtherTarget } from 'rollcall-core/model/backups/recovery-plan'
 import { directoriesOf, presentDirectoryOf } from 'rollcall-core/model/backups/target-directories'
 import { messageOf, PluginError, Refusal } from 'rollcall-core/model/errors'
+import { listOf } from 'rollcall-core/model/lists'
 import { changeSettings, readSettings, settingsVersion } from '../../resources/backups/backup-settings.ts'
 import { type RecoveryHosts, unableHost } from '../../resources/backups/recovery-hosts.ts'
 import { withPasswords } from '../../resources/backups/target-passwords.ts'
@@ -86,8 +87,11 @@ async function setTarget(resources: Resources, recovery: RecoveryHosts, request:
   const { url, credentials, options, isReadOnly } = request
   const [tester] = await recovery.capable()
   if (tester === undefined) throw new Refusal(unableHost('each host'))
+  let isNew = true
   await changeSettings(resources, recovery, async (settings) => {
+    const { readOnlyTargets = [] } = settings
     const former = takeTarget(settings, url)
+    isNew = former === undefined || readOnlyTargets.includes(former)
     const { environment, ssh } = credentials ?? former ?? refuseWithoutCredentials(url)
     const access = { url: former?.url ?? url, environment, ...(ssh && { ssh }), ...options }
     const target = await withPasswords(resources, recovery, { access, former, settings, isReadOnly, tester }).catch(
@@ -107,9 +111,17 @@ async function setTarget(resources: Resources, recovery: RecoveryHosts, request:
     if (isReadOnly) settings.readOnlyTargets = [...(settings.readOnlyTargets ?? []), target]
     else settings.targets.push(target)
   })
-  return isReadOnly
-    ? `The backups at ${url} can now be restored. This cluster writes nothing there.`
-    : descriptionOf(url, options)
+  if (isReadOnly) return `The backups at ${url} can now be restored. This cluster writes nothing there.`
+  return [descriptionOf(url, options), ...(isNew ? await firstBackupsText(resources) : [])].join('\n')
+}
+
+/** The hosts start these backups when they get the settings. */
+async function firstBackupsText({ records }: Resources): Promise<string[]> {
+  const projects = [...(await records.projects())].flatMap(([name, { backups }]) => (backups ? name : []))
+  if (projects.length === 0) return []
+  return [
+    `The hosts now start a first backup of ${listOf(projects)} to this target. Earlier backups are not copied there. To see when the backups have arrived, run "docker rollcall status".`,
+  ]
 }
 
 /** @returns the server's keys, for SFTP */
@@ -162,7 +174,7 @@ function changesOf(former: FurtherTarget, target: FurtherTarget): string[] {
 function descriptionOf(url: string, { isAppendOnly, interval }: TargetOptions): string {
   const schedule = interval
     ? `A backup now also goes to ${url} every ${intervalText(interval)}. A service with a longer interval, or with no other place for its backups, keeps its own interval.`
-    : `All backups now also go to ${url}.`
+    : `All new backups also go to ${url}.`
   return isAppendOnly ? `${schedule} The hosts delete no backup there, so the target keeps growing.` : schedule
 }
 
