@@ -2,11 +2,11 @@
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
 import fs from 'node:fs'
-import { basename, join } from 'node:path'
+import { basename, dirname, join } from 'node:path'
 import type { ResticSnapshot } from 'rollcall-core/model/backups/snapshots'
 import { htpasswdHash } from 'rollcall-recovery/host/recovery-files'
 import type { RestServerSettings, StartRestServer } from 'rollcall-recovery/restic/rest-server'
-import type { PasswordSearch, Repository, Restic, Upload } from 'rollcall-recovery/restic/restic'
+import type { PasswordSearch, Repository, Restic, SnapshotEntry, Upload } from 'rollcall-recovery/restic/restic'
 import { runProgram } from 'rollcall-recovery/system/programs'
 import { put } from './file-site.ts'
 
@@ -128,10 +128,27 @@ export class ResticDouble implements Restic {
     copy(`${path}/data/${id}/${directory}`, target)
   }
 
-  async *archive(repository: Repository, id: string): AsyncIterable<Buffer> {
-    const archive = await runProgram(['tar', '-c', '.'], {
-      cwd: `${await this.#open('archive', repository)}/data/${id}`,
-    })
+  async entries(repository: Repository, id: string, directories: readonly string[]): Promise<SnapshotEntry[]> {
+    const top = `${await this.#open('entries', repository)}/data/${id}`
+    const all = fs.readdirSync(top, { recursive: true, encoding: 'utf8' }).map((each) => `/${each}`)
+    return all
+      .filter((path) => directories.includes(path) || directories.includes(dirname(path)))
+      .map((path) => {
+        const stats = fs.lstatSync(top + path)
+        const type = stats.isDirectory() ? 'dir' : stats.isSymbolicLink() ? 'symlink' : 'file'
+        return { path, type, mode: stats.mode & 0o777, uid: stats.uid, gid: stats.gid, modifiedAt: stats.mtimeMs }
+      })
+  }
+
+  async linkTarget(repository: Repository, id: string, path: string): Promise<string> {
+    return fs.readlinkSync(`${await this.#open('linkTarget', repository)}/data/${id}${path}`)
+  }
+
+  async *archive(repository: Repository, id: string, path = '/'): AsyncIterable<Buffer> {
+    const cwd = `${await this.#open('archive', repository)}/data/${id}`
+    const archive = fs.statSync(cwd + path).isFile()
+      ? fs.readFileSync(cwd + path)
+      : await runProgram(['tar', '-c', `.${path}`], { cwd })
     yield archive.subarray(0, 2048)
     await this.#open('continue', repository)
     yield archive.subarray(2048)

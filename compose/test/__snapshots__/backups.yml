@@ -11,9 +11,9 @@ backups cover all data once with ROLLCALL_BACKUP, unless a label turns them off:
 backups explain bad arguments:
   - - 'backup: backup requires now, ls, rm, password or target. See "docker rollcall --help"'
     - 'backup now: backup now requires a project. See "docker rollcall --help"'
-    - 'backup now blog: there is no project "blog". Recorded projects: shop. In a new cluster, deploy the project first.'
+    - 'backup now blog: there is no project "blog". Recorded projects: shop. To list the projects with backups, run "docker rollcall backup ls".'
     - 'backup now shop web: project shop has no backups of a service "web". Services with backups: db. Add a label such as "rollcall.backup: 1h" to the service, and run "docker rollcall compose up -d".'
-    - 'backup ls blog: there is no project "blog". Recorded projects: shop. In a new cluster, deploy the project first.'
+    - 'backup ls blog: there is no project "blog". Recorded projects: shop. To list the projects with backups, run "docker rollcall backup ls".'
     - 'backup ls shop web: project shop has no service "web". Its services: db'
     - 'backup target /mnt/disk: the target "/mnt/disk" is invalid; expected s3:HOST/BUCKET, such as s3:s3.amazonaws.com/my-backups, or sftp:USER@HOST:/PATH, or sftp://USER@HOST:PORT//PATH. See "docker rollcall --help"'
     - "backup target s3:s3.example.com/backups: AWS_SECRET_ACCESS_KEY is not set. The hosts need a permanent access key for the bucket."

@@ -2,7 +2,7 @@ the commands for a unit with a mirror protect --accept-data lets the mirror foll
   - Accepted the present data of the unit of db, migrate, web and worker on host1. That data replaces the mirror on host2.
 the commands for a unit with a mirror protect --accept-data says why it cannot reach a mirror:
   - - protect --accept-data requires the name of one project. See "docker rollcall --help"
-    - 'there is no project "shop". Recorded projects: none. In a new cluster, deploy the project first.'
+    - 'there is no project "shop". Recorded projects: none. To list the projects with backups, run "docker rollcall backup ls".'
     - 'project shop has no mirror, so there is no data to accept. Only the services with data that "x-rollcall: {failover: true}" covers have a mirror.'
     - cannot accept the data of the unit of db, migrate, web and worker, because host1 is unreachable. Run the command again when host1 is back.
 the commands for a unit with a mirror failover plans a handover through the mirror:

@@ -29,7 +29,8 @@ export function localRestic(servers: ResticDouble['servers'], targets: string): 
   const local = (repository: Repository): Repository => ({ ...repository, url: pathOf(repository) })
   return new Proxy(new ResticProgram(), {
     get: (program, name) => {
-      if (name === 'archive') return (repository: Repository, id: string) => program.archive(local(repository), id)
+      if (name === 'archive')
+        return (repository: Repository, id: string, path?: string) => program.archive(local(repository), id, path)
       return async (repository: Repository, ...args: unknown[]) => {
         if (name === 'isMissing') return false
         if (name === 'copy') args[0] = local(args[0] as Repository)

@@ -126,15 +126,18 @@ Changes data only with --with-data, and never repeats a migration.`,
 "docker rollcall compose up -d". A project with "x-rollcall: {failover: true}" has backups already.`,
   ],
   restore: [
-    '[--yes] [--at TIME] [--host HOST] [--to DIRECTORY] PROJECT [SERVICE]',
+    '[--yes] [--at TIME] [--host HOST] [--path PATH] [--to DIRECTORY] PROJECT [SERVICE]',
     'Restore the data of a project or a service, also if its host is gone',
     `Options:
   --at TIME         Use the newest backup up to this time: 2030-01-02T03:04:05Z, a local
                     "2030-01-02 03:04", or an age such as 2h. Default: the newest backup
   --host HOST       Run the services on this host. Default: their present host, if that is reachable
-  --to DIRECTORY    Only fetch the files of one service into a new directory on this machine
+  --path PATH       Only fetch this file or directory to this machine. Name it as the container sees it
+  --to DIRECTORY    Only fetch the files of one service into a new directory on this machine.
+                    With --path, the destination as in "docker cp". Default: the current directory
   -y, --yes         Do not ask for confirmation`,
-    'Keeps the present data under another name. If the command is interrupted, run it again.',
+    `Keeps the present data under another name. If the command is interrupted, run it again.
+In the project's directory, builds an image that no host has.`,
   ],
   clone: [
     '[--yes] [--at TIME] [--set-aside] [--host HOST] [--publish SERVICE:PORT] [--replace] [--end-isolation] PROJECT NAME [SERVICE...]',
@@ -206,7 +209,7 @@ const backupCommands = pagesOf({
   ls: [
     '[PROJECT] [SERVICE...]',
     "Show the reach, size and growth of each project's backups",
-    'With a project, lists its backups, and where they are stored.',
+    'Includes the projects that only a further target has. With a project, lists its backups, and where they are stored.',
   ],
   rm: [
     '[--at TIME] [--before TIME] [--after TIME] [--from HOST] [--dry-run] [--yes] [--allow-data-loss] PROJECT [SERVICE...]',

@@ -20,7 +20,7 @@ import type {
   FurtherTarget,
   RecoveryPlan,
 } from 'rollcall-core/model/backups/recovery-plan'
-import { dataSetsIn, repositoryNameOf } from 'rollcall-core/model/backups/recovery-plan'
+import { dataSetNamed, dataSetsIn, repositoryNameOf } from 'rollcall-core/model/backups/recovery-plan'
 import type { DataIdentity, Snapshot } from 'rollcall-core/model/backups/snapshots'
 import type { HostDataModes } from 'rollcall-core/model/data-modes'
 import type { InspectedVolume, NetworkRequest } from 'rollcall-core/model/docker-shapes'
@@ -60,6 +60,7 @@ import { RunRequirements } from '../jobs/run-requirements.ts'
 import { Mirror } from '../mirror/mirror.ts'
 import { removeAllMirrors } from '../mirror/standby-data.ts'
 import { type EmptyDirectory, restoreOwners } from '../moves/empty-directories.ts'
+import { findPath } from '../restic/path-search.ts'
 import type { RestServer } from '../restic/rest-server.ts'
 import { transferProgress } from '../restic/transfer-progress.ts'
 import { keepDownloadedMount } from '../revisions/revision-directory.ts'
@@ -249,6 +250,8 @@ function restoreOperations(
       dataSetsIn(project, fs.existsSync(files.repositories) ? fs.readdirSync(files.repositories) : []),
     repositoryBytes: (project: string) => repositoryBytes(context, project),
     indexedRepositories: async (url: string, project: string) => dataSetsIn(project, await indexedNames(context, url)),
+    indexedProjects: async (url: string) =>
+      union((await indexedNames(context, url)).flatMap((name) => dataSetNamed(name)?.project ?? [])),
     snapshots: (source: BackupSource, set: DataSet) => snapshotsIn(context, repositoryAt(context, source, set)),
     readContainers: async (source: BackupSource, set: DataSet, id: string) =>
       restic.read(await locks.open(source, set), id, containersFile),
@@ -300,6 +303,11 @@ function restoreOperations(
       retireContainers(context, project, ids, modes ?? undefined),
     async archive(source: BackupSource, set: DataSet, id: string): Promise<void> {
       for await (const chunk of restic.archive(await locks.open(source, set), id)) await channel.sendFrame(chunk)
+    },
+    findPath: async (source: BackupSource, set: DataSet, id: string, name: string, subpath: string) =>
+      findPath(restic, await locks.open(source, set), id, { name, subpath }),
+    async archivePath(source: BackupSource, set: DataSet, id: string, path: string): Promise<void> {
+      for await (const chunk of restic.archive(await locks.open(source, set), id, path)) await channel.sendFrame(chunk)
     },
   }
 }

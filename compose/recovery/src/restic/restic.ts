@@ -50,6 +50,18 @@ export interface PasswordSearch {
   password?: string | undefined
 }
 
+export interface SnapshotEntry {
+  /** In the snapshot, with a leading slash. */
+  path: string
+  /** Such as `file`, `dir` or `symlink`. */
+  type: string
+  /** Only the permissions. */
+  mode: number
+  uid: number
+  gid: number
+  modifiedAt: Millis
+}
+
 export interface Restic {
   /**
    * Creates the repository unless it exists.
@@ -70,8 +82,11 @@ export interface Restic {
   read(repository: Repository, id: string, path: string): Promise<string>
   /** Writes the content of one directory of a snapshot. */
   download(repository: Repository, id: string, directory: string, target: string): Promise<void>
-  /** The snapshot as a tar archive. */
-  archive(repository: Repository, id: string): AsyncIterable<Buffer>
+  /** These directories of a snapshot, and their direct entries. Ignores a directory that is missing. */
+  entries(repository: Repository, id: string, directories: readonly string[]): Promise<SnapshotEntry[]>
+  linkTarget(repository: Repository, id: string, path: string): Promise<string>
+  /** The content of a file, or a tar archive of a directory's content with the whole paths. @param path default: the whole snapshot */
+  archive(repository: Repository, id: string, path?: string): AsyncIterable<Buffer>
   /** @param part such as `3/30`. Default: reads all data */
   verify(repository: Repository, part?: string): Promise<void>
   /** Whether the index lists some data twice. A prune keeps either copy, without reading it. */
@@ -187,8 +202,28 @@ export class ResticProgram implements Restic {
     await this.#run(repository, [...args, `--target=${target}`, `${id}:/${directory}`], { isFatal })
   }
 
-  async *archive(repository: Repository, id: string): AsyncIterable<Buffer> {
-    const { child, success } = this.#start(await this.#withOnePassword(repository), ['dump', ...reading, id, '/'], {})
+  async entries(repository: Repository, id: string, directories: readonly string[]): Promise<SnapshotEntry[]> {
+    const args = ['ls', ...reading, '--json', id, ...directories]
+    const { child, success } = this.#start(await this.#withOnePassword(repository), args, {})
+    const entries: SnapshotEntry[] = []
+    for await (const line of createInterface({ input: child.stdout })) {
+      const { path, type, mode = 0, uid, gid, mtime } = JSON.parse(line)
+      // The first line describes the snapshot.
+      if (path !== undefined) entries.push({ path, type, mode: mode & 0o777, uid, gid, modifiedAt: Date.parse(mtime) })
+    }
+    await success
+    return entries
+  }
+
+  /** The output with `--json` lacks the target. */
+  async linkTarget(repository: Repository, id: string, path: string): Promise<string> {
+    const line = await this.#run(repository, ['ls', ...reading, '--long', id, path])
+    const prefix = ` ${path} -> `
+    return line.slice(line.indexOf(prefix) + prefix.length, -1)
+  }
+
+  async *archive(repository: Repository, id: string, path = '/'): AsyncIterable<Buffer> {
+    const { child, success } = this.#start(await this.#withOnePassword(repository), ['dump', ...reading, id, path], {})
     try {
       yield* child.stdout
       await success

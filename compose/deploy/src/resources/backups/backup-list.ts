@@ -2,13 +2,14 @@
 import { type BackupReport, currentReports, readBackupReports, recoveryService } from 'registry/backup-reports'
 import type { Host } from 'rollcall-core/engine/hosts'
 import { type Backup, type BackupCopy, momentOf, rankBackups } from 'rollcall-core/model/backups/backup-order'
-import type { BackupSource, DataSet } from 'rollcall-core/model/backups/recovery-plan'
+import type { BackupSettings, BackupSource, DataSet } from 'rollcall-core/model/backups/recovery-plan'
 import { readableTargets, repositoryNameOf } from 'rollcall-core/model/backups/recovery-plan'
 import type { Snapshot } from 'rollcall-core/model/backups/snapshots'
 import { HostUnreachable, messageOf } from 'rollcall-core/model/errors'
 import { highestEpochOf, type ProjectRecord } from 'rollcall-core/model/project-record'
 import { inRegistry } from 'rollcall-core/store/in-registry'
 import type { Cluster } from '../../engine/cluster.ts'
+import { previousReleaseHosts } from '../../engine/supported-release.ts'
 import { genuineCopies } from '../../model/backups/backup-arrivals.ts'
 import { readSettings, settingsVersion } from './backup-settings.ts'
 import type { RecoveryHosts } from './recovery-hosts.ts'
@@ -73,6 +74,36 @@ export async function listBackups(
     return { ...snapshot, project, service, dataHost, copies, otherCluster: otherClusterOf(snapshot) }
   })
   return { backups: rankBackups(backups, Date.now()), faults: [...faults] }
+}
+
+/** The projects in the indexes of the further targets. A new cluster knows these projects from nowhere else. */
+export async function projectsAtTargets(
+  cluster: Cluster,
+  recovery: RecoveryHosts,
+): Promise<{ projects: string[]; faults: string[] }> {
+  const projects: string[] = []
+  const faults: string[] = []
+  const noteFault = (error: unknown): undefined => void faults.push(messageOf(error))
+  const hosts = await recovery.capable()
+  const reader = hosts.find(({ name }) => !previousReleaseHosts(cluster.hosts).includes(name))
+  const settings =
+    hosts[0] &&
+    (await settingsVersion(cluster, 'stale')
+      .then((version) => readSettings(recovery, version))
+      .catch(noteFault))
+  for (const { url } of readableTargets(settings)) {
+    if (reader === undefined) {
+      cluster.log(
+        `Warning: the list lacks the projects that only ${url} has. Name such a project, or run "docker rollcall host upgrade".`,
+      )
+      continue
+    }
+    await recovery
+      .call(reader, 'writeSettings', settings as BackupSettings)
+      .then(async () => projects.push(...(await recovery.call(reader, 'indexedProjects', url))))
+      .catch(noteFault)
+  }
+  return { projects, faults }
 }
 
 const dataSetsOf = (project: string, { services, backups = {} }: ProjectRecord): DataSet[] => [

@@ -12,7 +12,7 @@ import { listOf, union } from 'rollcall-core/model/lists'
 import { highestEpochOf, type ProjectRecord } from 'rollcall-core/model/project-record'
 import { delayOf, genuineCopies, isMisdated } from '../../../model/backups/backup-arrivals.ts'
 import { type BackupSummary, summaryOf } from '../../../model/backups/backup-summary.ts'
-import { listBackups } from '../../../resources/backups/backup-list.ts'
+import { listBackups, projectsAtTargets } from '../../../resources/backups/backup-list.ts'
 import type { RecoveryHosts } from '../../../resources/backups/recovery-hosts.ts'
 import type { Resources } from '../../../resources/resources.ts'
 import { parseOperands } from '../../command-line.ts'
@@ -66,11 +66,11 @@ async function listProject(
   return faults
 }
 
-/** Includes the projects that only the hosts still know. @returns why the list may be incomplete */
+/** Includes the projects that only the hosts or the further targets still know. @returns why the list may be incomplete */
 async function listProjects(resources: Resources, recovery: RecoveryHosts): Promise<string[]> {
   const records = await resources.records.projects()
-  const faults: string[] = []
-  const names = [...records].flatMap(([name, record]) => (highestEpochOf(record) > 0 ? name : []))
+  const { projects: names, faults } = await projectsAtTargets(resources, recovery)
+  names.push(...[...records].flatMap(([name, record]) => (highestEpochOf(record) > 0 ? name : [])))
   for (const host of await recovery.capable())
     await recovery.call(host, 'projectsWithLeftovers').then(
       (found) => names.push(...found),
@@ -85,9 +85,11 @@ async function listProjects(resources: Resources, recovery: RecoveryHosts): Prom
     else if (record?.backups) rows.push([project, 'no backup', keepText(record), '-', '-'])
   }
   if (rows.length > 0) print(table([summaryTitles, ...rows]))
-  else resources.log(`No backups found. ${labelAdvice}`)
+  else resources.log(`No backups found. ${records.size > 0 ? labelAdvice : targetAdvice}`)
   return faults
 }
+
+const targetAdvice = 'To use the backups of a previous cluster, add their target with "docker rollcall backup target URL".'
 
 /** New columns go at the end, and appear only if a row needs them. */
 function backupTable(backups: readonly Backup[], now: Millis): string {

@@ -14,7 +14,7 @@ export async function requireProject({ records }: Resources, project: string): P
   if (record !== undefined) return record
   throw new PluginError(
     404,
-    `there is no project ${JSON.stringify(project)}. Recorded projects: ${[...projects.keys()].join(', ') || 'none'}. In a new cluster, deploy the project first.`,
+    `there is no project ${JSON.stringify(project)}. Recorded projects: ${[...projects.keys()].join(', ') || 'none'}. To list the projects with backups, run "docker rollcall backup ls".`,
   )
 }
 
