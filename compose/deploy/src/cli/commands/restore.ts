@@ -22,25 +22,27 @@ import { readRevisions } from '../../store/revision-records.ts'
 import { parseOperands, UsageError } from '../command-line.ts'
 import { confirm } from '../confirmation.ts'
 import { requireProject } from './backup.ts'
+import { imageBuilder } from './backups/restore-builds.ts'
+import { fetchPath } from './backups/restore-path.ts'
 import { hostNamed } from './hosts.ts'
 import { fetchFiles } from './restore-files.ts'
 import { timeOption } from './time-argument.ts'
 
 export async function restore(cluster: Cluster, args: string[], resources = resourcesOf(cluster)): Promise<number> {
-  const { operands, flags, values } = parseOperands('restore', args, ['yes'], ['at', 'host', 'to'])
+  const { operands, flags, values } = parseOperands('restore', args, ['yes'], ['at', 'host', 'path', 'to'])
   const [project = '', service] = operands
   if (operands.length > 2 || !isProjectName(project) || !operands.every((name) => /^[\w.-]+$/.test(name)))
     throw new UsageError('restore requires the name of a project, and accepts the name of a service')
   const at = timeOption(values.at)
   const recovery = new RecoveryHosts(resources)
+  const fetched = { project, service, dataHost: values.host ?? '', at }
+  if (values.path !== undefined) {
+    await fetchPath(resources, recovery, fetched, values.path, values.to).finally(() => recovery.close())
+    return 0
+  }
   if (values.to !== undefined) {
-    if (service === undefined) throw new UsageError('restore --to requires the names of a project and a service')
-    await fetchFiles(
-      resources,
-      recovery,
-      { project, service, dataHost: values.host ?? '', at },
-      resolve(values.to),
-    ).finally(() => recovery.close())
+    if (service === undefined) throw new UsageError('restore --to requires --path, or the name of a service')
+    await fetchFiles(resources, recovery, { ...fetched, service }, resolve(values.to)).finally(() => recovery.close())
     return 0
   }
   // A new cluster has no record, and a mistyped name must not get one.
@@ -75,6 +77,7 @@ export async function restore(cluster: Cluster, args: string[], resources = reso
     const plan = await planRestore(resources, deployment, {
       service,
       host,
+      build: imageBuilder(cluster, project),
       at: unfinished?.moments ? (at === resumedAt ? undefined : at) : (at ?? resumedAt),
       ...(unfinished?.services && { isWanted: (name: string) => unfinished.services?.includes(name) === true }),
     })

@@ -37,6 +37,23 @@ export interface MissingVolume {
 /** The restore cannot create a container, but `up` can. */
 export class NeedsDeployment extends Refusal {}
 
+/** No host has an image, and only the project's directory can tell how to build it. */
+export class NeedsCheckout extends Refusal {}
+
+/**
+ * Builds an image of a service from the project's directory.
+ * @returns undefined if the Compose file does not build the image
+ * @throws NeedsCheckout with the reason, outside the project's directory
+ */
+export type BuildImage = (service: string, lost: KeptImage) => Promise<BuiltImage | undefined>
+
+interface BuiltImage {
+  /** Differs from the name of the lost image if the Compose file has another tag by now. */
+  name: string
+  /** The directory and its commit. */
+  origin: string
+}
+
 export const specificationsOf = ({ services }: Recreation): ContainerSpecification[] =>
   [...services.values()].flatMap(({ revision }) => revision.containers)
 
@@ -82,14 +99,16 @@ export async function planRecreation(
 /**
  * Lets a service start with the image that has written its data, and gives the host that image.
  * @param former the version in the chosen backup
- * @throws NeedsDeployment
+ * @throws NeedsDeployment, or NeedsCheckout
  */
 export async function settleVersion(
-  { images }: Resources,
+  resources: Resources,
   recreation: Recreation,
   service: string,
   former: ServiceVersion | undefined,
+  build: BuildImage,
 ): Promise<void> {
+  const { images } = resources
   const latest = recreation.services.get(service) as ServiceVersion
   const provide = async (version: ServiceVersion): Promise<string> => {
     recreation.services.set(service, version)
@@ -114,7 +133,48 @@ export async function settleVersion(
     if (!fault) return
   }
   const fault = await provide({ ...latest, backedUp: latest.backedUp ?? former?.backedUp })
-  if (fault) throw new NeedsDeployment(`cannot create ${service}: ${fault}`)
+  if (fault) await provideBuilt(resources, recreation, service, build)
+}
+
+/** Replaces each image of the service that no host has with an image from the project's directory. */
+async function provideBuilt(
+  { images }: Resources,
+  recreation: Recreation,
+  service: string,
+  build: BuildImage,
+): Promise<void> {
+  const { host, services, notes } = recreation
+  const version = services.get(service) as ServiceVersion
+  const { project } = version.revision
+  const provide = async (image: KeptImage): Promise<KeptImage> => {
+    try {
+      recreation.images.set(image, await images.provideKept(host, project, image))
+      return image
+    } catch (error) {
+      if (!(error instanceof Refusal)) throw error
+      const fault = `cannot create ${service}: ${error.message}`
+      const built = await build(service, image).catch((cause) => {
+        throw cause instanceof NeedsCheckout ? new NeedsCheckout(`${fault}. ${cause.message}`.trim()) : cause
+      })
+      if (built === undefined) throw new NeedsDeployment(fault)
+      notes.push(
+        `${service} gets the image ${built.name}, which was just built from ${built.origin}, because no reachable host has the original. The new image may differ from the image that wrote the data.`,
+      )
+      const provided = await images.provide(host, built.name, { project })
+      const replacement = { ...image, name: built.name, version: provided.version, digests: [] }
+      recreation.images.set(replacement, provided)
+      return replacement
+    }
+  }
+  const containers: ContainerSpecification[] = []
+  for (const container of version.revision.containers) {
+    const own: KeptImage[] = []
+    for (const image of container.images) own.push(await provide(image))
+    // The request has the command and the variables of the lost image. Without its hash, the next `up` recreates the container.
+    const Labels = { ...container.request.Labels, 'com.docker.compose.config-hash': '' }
+    containers.push({ ...container, request: { ...container.request, Labels }, images: own })
+  }
+  services.set(service, { ...version, revision: { ...version.revision, containers } })
 }
 
 /** The whole former version if it fits the present name and data. Otherwise its program and settings, with the present mounts. */

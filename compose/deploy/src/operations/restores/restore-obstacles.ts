@@ -15,7 +15,7 @@ import type { ProjectWithFiles } from '../projects/deployed-files.ts'
 import { containersOf, type ProjectState } from '../projects/project-state.ts'
 import { mountsOn, requireHostPaths } from '../relocation/mounted-paths.ts'
 import type { Original } from '../relocation/original.ts'
-import { NeedsDeployment, type Recreation, specificationsOf } from './recreation.ts'
+import { type NeedsCheckout, NeedsDeployment, type Recreation, specificationsOf } from './recreation.ts'
 import type { RestorePlan, RestoreRequest } from './restore-plan.ts'
 import { formerHostOf, isInPlace, type TargetFacts } from './restore-targets.ts'
 import { changedData } from './restored-items.ts'
@@ -45,15 +45,29 @@ export function noBackup(state: ProjectState, service: string | undefined, isCom
 export function withDeploymentSteps(
   state: ProjectState,
   { message }: NeedsDeployment,
-  { service, at }: RestoreRequest,
+  request: RestoreRequest,
 ): Refusal {
-  const restore = ['restore', state.name, service ?? [], at === undefined ? [] : `--at ${timeText(at)}`]
-    .flat()
-    .join(' ')
+  const steps = [...deploymentSteps(state, request.service), commandOf(state, request)]
   return new Refusal(
-    `${message}. Deploy the project with empty data first, which deletes no backup. In the project's directory, run ${commandList([...deploymentSteps(state, service), restore])}.`,
+    `${message}. Deploy the project with empty data first, which deletes no backup. In the project's directory, run ${commandList(steps)}.`,
   )
 }
+
+export function withCheckoutStep(state: ProjectState, { message }: NeedsCheckout, request: RestoreRequest): Refusal {
+  // The caller names a command for each lost service, because a restore of the project would also return the other services.
+  const command = request.recreatesLost ? 'the restore' : commandList([commandOf(state, request)])
+  return new Refusal(`${message}\nTo build the image, run ${command} in the project's directory.`)
+}
+
+const commandOf = ({ name }: ProjectState, { service, at, host }: RestoreRequest): string =>
+  [
+    `restore ${name}`,
+    service ?? [],
+    at === undefined ? [] : `--at ${timeText(at)}`,
+    host === undefined ? [] : `--host ${host.name}`,
+  ]
+    .flat()
+    .join(' ')
 
 /** `up` refuses while the record has data on a lost host, or data that has vanished. */
 function deploymentSteps(state: ProjectState, service: string | undefined): string[] {

@@ -22,12 +22,13 @@ import type { ProjectWithFiles } from '../projects/deployed-files.ts'
 import { containersOf } from '../projects/project-state.ts'
 import type { Original } from '../relocation/original.ts'
 import { lacksContent, requireShares } from './marked-data.ts'
-import { type MissingVolume, missingVolumes, NeedsDeployment, type Recreation } from './recreation.ts'
+import { type BuildImage, type MissingVolume, missingVolumes, NeedsCheckout, NeedsDeployment, type Recreation } from './recreation.ts'
 import {
   noBackup,
   requireAllData,
   requireContent,
   requireKnownService,
+  withCheckoutStep,
   withDeploymentSteps,
 } from './restore-obstacles.ts'
 import {
@@ -52,6 +53,8 @@ export interface RestoreRequest {
   /** Undefined for the newest backup. */
   at?: Millis | undefined
   host?: Host | undefined
+  /** Default: builds nothing, as outside the project's directory. */
+  build?: BuildImage
 }
 
 /** Data that gets its content from a copy that was set aside on the same host. */
@@ -125,7 +128,7 @@ export async function planRestore(
   request: RestoreRequest,
 ): Promise<RestorePlan> {
   const { state } = deployment
-  const { service, at, host, isWanted = () => true } = request
+  const { service, at, host, isWanted = () => true, build = () => Promise.reject(new NeedsCheckout('')) } = request
   const [anyHost] = await deployment.recovery.capable()
   if (anyHost === undefined) throw new Refusal(unableHost('each host'))
   if (service !== undefined && hasDataPerHost(state, service) && !(host && isInPlace(state, service, host)))
@@ -162,13 +165,14 @@ export async function planRestore(
       throw noBackup(state, service, isComplete)
     plan.service = service
     plan.highestEpoch = Math.max(...all.map(({ epoch }) => epoch))
-    await planContainers(resources, facts, plan, reader, revisions, request.recreatesLost ? lost : [])
+    await planContainers(resources, facts, plan, reader, revisions, request.recreatesLost ? lost : [], build)
     const untouched = services.filter(
       (name) => hasDataPerHost(state, name) && !targets.some((each) => each.service === name),
     )
     plan.notes.push(...untouched.map((name) => `${name} has separate data on each host, and is not restored.`))
     return plan
   } catch (error) {
+    if (error instanceof NeedsCheckout) throw withCheckoutStep(state, error, request)
     throw error instanceof NeedsDeployment ? withDeploymentSteps(state, error, request) : error
   }
 }

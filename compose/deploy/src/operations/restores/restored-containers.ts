@@ -10,7 +10,7 @@ import type { Resources } from '../../resources/resources.ts'
 import { serviceOf } from '../backups/backed-up-data.ts'
 import { inspectProject, type Original } from '../relocation/original.ts'
 import { specificationOf } from '../relocation/specification.ts'
-import { type MissingVolume, missingNetworks, missingVolumes, settleVersion, specificationsOf } from './recreation.ts'
+import { type BuildImage, type MissingVolume, missingNetworks, missingVolumes, settleVersion, specificationsOf } from './recreation.ts'
 import { requireFeasible, usersToStop } from './restore-obstacles.ts'
 import type { RestorePlan } from './restore-plan.ts'
 import { type TargetFacts, withDependencies } from './restore-targets.ts'
@@ -31,6 +31,7 @@ export async function planContainers(
   reader: ServiceVersions,
   revisions: readonly Revision[],
   createdLater: readonly string[],
+  build: BuildImage,
 ): Promise<void> {
   const { deployment } = facts
   const { state } = deployment
@@ -45,6 +46,7 @@ export async function planContainers(
         recreation,
         service,
         await reader.thatRan(revision, backupsOf(plan, service), current),
+        build,
       )
   const dependencies = plan.recreations.filter((each) => !withData.includes(each))
   const isMounted = ({ request }: MissingVolume): boolean =>
