@@ -95,7 +95,12 @@ describe('a clone', () => {
 
   describe('of an earlier time', () => {
     const version = (number: number): ProjectFile => ({
-      db: { image: `db:${number}`, host: 'host1', volumes: ['rows:/rows', './db.conf:/db.conf:ro'], secrets: ['token'] },
+      db: {
+        image: `db:${number}`,
+        host: 'host1',
+        volumes: ['rows:/rows', './db.conf:/db.conf:ro'],
+        secrets: ['token'],
+      },
       front: { image: `front:${number}`, host: 'host3', volumes: ['./front.conf:/front.conf:ro'] },
     })
     function deployVersion(number: number): Promise<string> {
@@ -302,7 +307,12 @@ describe('a clone', () => {
     it('with as much free memory as production uses', async () => {
       const Containers = [{ Project: 'shop', Service: 'db', Running: true, Memory: 2 * gib, Volumes: [] }]
       bench.agent.node.api.resources.of = async (host) =>
-        ({ Memory: (host === 'host3' ? 1 : 7) * gib, MemoryTotal: 8 * gib, Disks: [], Containers }) as never as HostResources
+        ({
+          Memory: (host === 'host3' ? 1 : 7) * gib,
+          MemoryTotal: 8 * gib,
+          Disks: [],
+          Containers,
+        }) as never as HostResources
       matchSnapshot((await bench.expect('clone shop copy --host host2', 1)).replace(/^Backing up.*\n/gm, ''))
       assertMentions(await bench.expect('clone shop copy'), 'as copy on host3', /Memory: about 2\b.* 7\b/)
     })

@@ -69,7 +69,12 @@ export class RestoredData {
       const { name, subpath = '' } = item
       const manifest = snapshot.hasManifests && !this.#outerOf(item) ? manifestEntryOf(project, item) : undefined
       const part = manifest && manifestPartIn(await restic.read(repository, snapshot.id, manifestsFile), name, subpath)
-      await this.#receive(item, staging, (target) => restic.download(repository, snapshot.id, name, target), part && { manifest, part })
+      await this.#receive(
+        item,
+        staging,
+        (target) => restic.download(repository, snapshot.id, name, target),
+        part && { manifest, part },
+      )
       const origin = snapshot.data?.[name]
       this.#origins.set(item.place.path, { item, id: origin?.key === dataKeyOf(item) ? origin.id : '' })
     }

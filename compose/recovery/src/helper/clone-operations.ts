@@ -72,7 +72,8 @@ export function cloneOperations(context: RecoveryContext, restored: RestoredData
       if (!isIsolatedClone(root, clone)) return
       for (const { kind, name } of await oldDataOf(clone)) if (kind === 'volume') await engine.volumes.remove(name)
       const { path, mountsBelow } = placeOf(root, directoryOf(clone))
-      if (mountsBelow.length > 0) throw new Error(`${path} includes another mount at ${mountsBelow[0]}. Unmount it first`)
+      if (mountsBelow.length > 0)
+        throw new Error(`${path} includes another mount at ${mountsBelow[0]}. Unmount it first`)
       files.setSwapping(clone, false)
       const marker = posix.basename(cloneMarkerOf(root, clone))
       const entries = fs.readdirSync(root + path).filter((name) => name !== marker)

@@ -13,7 +13,10 @@ export async function relayConnections(input: Readable, output: Writable, host: 
   output.write('{}\n')
   const [near, far] = duplexPair()
   const session = performServerHandshake(near)
-  input.once('end', () => session.destroy()).pipe(far, { end: false }).pipe(output)
+  input
+    .once('end', () => session.destroy())
+    .pipe(far, { end: false })
+    .pipe(output)
   session.on('stream', (stream, headers) => {
     const port = Number(headers[':authority']?.split(':').at(-1))
     const socket = connect({ host, port, allowHalfOpen: true, noDelay: true })

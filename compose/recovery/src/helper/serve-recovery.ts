@@ -277,19 +277,20 @@ function restoreOperations(
       dataItemsOf(context, containers, volumes),
     users: async (items: readonly DataItem[]) => usersOf(context, await engine.containers.list({}), items),
     /** @param project the project that gets the data */
-    download: async (source: BackupSource, set: DataSet, snapshot: Snapshot, items: readonly DownloadedItem[], project: string = set.project) =>
-      restored.download(project, await locks.open(source, set), snapshot, items),
+    download: async (
+      source: BackupSource,
+      set: DataSet,
+      snapshot: Snapshot,
+      items: readonly DownloadedItem[],
+      project: string = set.project,
+    ) => restored.download(project, await locks.open(source, set), snapshot, items),
     /** Stores a read-only mount of the backup among the contents of the project's revisions. @param path in the project */
     async downloadFiles(source: BackupSource, set: DataSet, id: string, path: string, project: string = set.project) {
       const directory = `${files.folder('downloads')}/${project}`
       await removePaths([directory])
       try {
         await restic.download(await locks.open(source, set), id, filesDirectoryOf(path), directory)
-        return await keepDownloadedMount(
-          context.root,
-          project,
-          onlyEntryOf(directory, path).slice(context.root.length),
-        )
+        return await keepDownloadedMount(context.root, project, onlyEntryOf(directory, path).slice(context.root.length))
       } finally {
         await removePaths([directory])
       }

@@ -6,7 +6,11 @@ import type { Resources } from '../../resources/resources.ts'
 import { type ComposeArguments, isSet } from '../commands/compose-arguments.ts'
 
 /** @returns false, without any change, unless the command concerns a whole isolated clone */
-export async function downClone(resources: Resources, name: string | undefined, parsed: ComposeArguments): Promise<boolean> {
+export async function downClone(
+  resources: Resources,
+  name: string | undefined,
+  parsed: ComposeArguments,
+): Promise<boolean> {
   if (!name || parsed.operands.length > 0 || !(await resources.records.project(name)).clone?.isIsolated) return false
   const deployment = await beginCloning(resources, name)
   try {

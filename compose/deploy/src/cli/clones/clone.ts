@@ -113,7 +113,9 @@ async function replace(resources: Resources, request: CloneRequest): Promise<voi
     print(isRecreation ? describeClone(name, plan, Date.now()) : describeReplacement(name, plan, Date.now()))
     if (!isIsolated) print(`${name} is not isolated. ${riskText(project)}`)
     await confirm('Continue?', isConfirmed)
-    await (isRecreation ? applyClone(resources, deployment, moment, plan) : applyClonedData(resources, deployment, plan))
+    await (isRecreation
+      ? applyClone(resources, deployment, moment, plan)
+      : applyClonedData(resources, deployment, plan))
     print(`${name} has the data of ${project} from ${timeText(timeOfData(isRecreation ? plan.restore : plan))}.`)
   } finally {
     await deployment.end()
@@ -124,7 +126,9 @@ const riskText = (source: string): string =>
   `Its services have the data of real customers, which can include real keys of ${source}. They can send mail, charge cards and change other systems.`
 
 async function endIsolation(resources: Resources, name: string, isConfirmed: boolean): Promise<void> {
-  const notClone = new Refusal(`${name} is not a complete clone. To make a clone, run "docker rollcall clone PROJECT ${name}".`)
+  const notClone = new Refusal(
+    `${name} is not a complete clone. To make a clone, run "docker rollcall clone PROJECT ${name}".`,
+  )
   if ((await resources.records.project(name)).clone?.at === undefined) throw notClone
   const deployment = await beginCloning(resources, name)
   try {

@@ -34,9 +34,13 @@ export async function forwardPorts(resources: Resources, name: string, forwards:
   const running = containersOf(state).filter(({ container }) => container.State === 'running')
   const containers = forwards.map(({ service }): ContainerOnHost => {
     const found = running.find(({ container }) => serviceOf(container) === service)
-    if (found) return { host: resources.hosts.all.find((each) => each.name === found.host) as Host, id: found.container.Id }
+    if (found)
+      return { host: resources.hosts.all.find((each) => each.name === found.host) as Host, id: found.container.Id }
     const services = listOf(union(running.map(({ container }) => serviceOf(container)))) || 'none'
-    throw new PluginError(404, `${name} has no running service ${JSON.stringify(service)}. Its running services: ${services}`)
+    throw new PluginError(
+      404,
+      `${name} has no running service ${JSON.stringify(service)}. Its running services: ${services}`,
+    )
   })
   await Promise.all(
     forwards.map(async (forward, at) => {
@@ -48,7 +52,9 @@ export async function forwardPorts(resources: Resources, name: string, forwards:
         program: [...recoveryProgram, 'forward'],
       })
       // The helper would keep the network namespace of a container that has stopped.
-      const stopped = host.engine.stream({ method: 'POST', path: `/containers/${id}/wait` }).then((body) => body.toArray())
+      const stopped = host.engine
+        .stream({ method: 'POST', path: `/containers/${id}/wait` })
+        .then((body) => body.toArray())
       stopped.catch(() => {})
       await runHelper(host, helper, (channel) => serveForward(resources, channel, forward, stopped))
       throw new PluginError(500, `${forward.service} has stopped, so its port is no longer forwarded`)
@@ -83,7 +89,9 @@ export async function serveForward(
   const listen = (wanted: number): Promise<unknown> => once(server.listen(wanted, '127.0.0.1'), 'listening')
   try {
     await listen(port).catch(() => listen(0))
-    print(`Forwarding 127.0.0.1:${(server.address() as AddressInfo).port} to port ${port} of ${service}. To stop, press Ctrl-C.`)
+    print(
+      `Forwarding 127.0.0.1:${(server.address() as AddressInfo).port} to port ${port} of ${service}. To stop, press Ctrl-C.`,
+    )
     await end
   } finally {
     server.close()

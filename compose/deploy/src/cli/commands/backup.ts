@@ -29,7 +29,9 @@ export async function backup(
     target: backupTarget,
   }
   if (!Object.hasOwn(actions, action))
-    throw new UsageError(`backup requires now, ls, rm, test, password or target${action && `, and received "${action}"`}`)
+    throw new UsageError(
+      `backup requires now, ls, rm, test, password or target${action && `, and received "${action}"`}`,
+    )
   await using recovery = new RecoveryHosts(resources)
   return await actions[action as keyof typeof actions](resources, recovery, args)
 }

@@ -33,7 +33,11 @@ describe('the services of a clone', () => {
   for (const web of needsOfHost)
     it(`lack a service with ${JSON.stringify(web)}`, () => assert.deepEqual(choose({ db: {}, web }).services, ['db']))
 
-  for (const web of [{ Binds: ['/etc/localtime:/etc/localtime'] }, { Binds: ['/srv/shop:/data'] }, { CapAdd: ['CHOWN'] }])
+  for (const web of [
+    { Binds: ['/etc/localtime:/etc/localtime'] },
+    { Binds: ['/srv/shop:/data'] },
+    { CapAdd: ['CHOWN'] },
+  ])
     it(`include a service with ${JSON.stringify(web)}`, () => assert.deepEqual(choose({ web }).services, ['web']))
 
   it('lack a service in the network of a service that is left out', () => {

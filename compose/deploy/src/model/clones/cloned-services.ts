@@ -96,6 +96,7 @@ export function chooseServices(project: string, all: Specifications, named: read
     if (reason) omissions.push(`Leave out ${service}, which ${reason}.`)
     else services.push(service)
   }
-  if (services.length === 0) throw new Refusal([`a clone can run no service of ${project}:`, ...omissions].join('\n  - '))
+  if (services.length === 0)
+    throw new Refusal([`a clone can run no service of ${project}:`, ...omissions].join('\n  - '))
   return { services, omissions }
 }

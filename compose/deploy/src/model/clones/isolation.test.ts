@@ -27,7 +27,11 @@ function isolated(fields: object): ContainerRequest {
 describe('the container of a clone', () => {
   it('keeps its aliases in one network, and loses its addresses and its links to other projects', () => {
     const EndpointsConfig = {
-      shop_default: { Aliases: ['www'], IPAMConfig: { IPv4Address: '172.20.0.5' }, Links: ['shop-db-1:sql', 'mail:mail'] },
+      shop_default: {
+        Aliases: ['www'],
+        IPAMConfig: { IPv4Address: '172.20.0.5' },
+        Links: ['shop-db-1:sql', 'mail:mail'],
+      },
       rollcall: { Aliases: ['api'] },
     }
     const request = isolated({ HostConfig: { NetworkMode: 'shop_default' }, NetworkingConfig: { EndpointsConfig } })

@@ -1,7 +1,13 @@
 /** Rehearses a restore: clones the newest backup, checks the services, and deletes the clone. */
 
 import { buffer } from 'node:stream/consumers'
-import { type BackupTest, type BackupTests, backupTestsFormat, backupTestsPrefix, parseBackupTests } from 'registry/backup-tests'
+import {
+  type BackupTest,
+  type BackupTests,
+  backupTestsFormat,
+  backupTestsPrefix,
+  parseBackupTests,
+} from 'registry/backup-tests'
 import { shownReason } from 'registry/deployments'
 import type { Millis } from 'registry/model'
 import { during } from 'rollcall-core/engine/activities'
@@ -47,7 +53,16 @@ export async function testBackup(
   const start = performance.now()
   const name = `${project}-backup-test`
   const deployment = await beginClone(resources, name, { source: project, isTest: true })
-  const result: BackupTest = { from, at: 0, duration: 0, backupAt: 0, failure: '', commands: [], healthy: [], running: [] }
+  const result: BackupTest = {
+    from,
+    at: 0,
+    duration: 0,
+    backupAt: 0,
+    failure: '',
+    commands: [],
+    healthy: [],
+    running: [],
+  }
   try {
     const report = await rehearse(resources, deployment, request, result).then(
       () => '',
@@ -94,11 +109,15 @@ async function rehearse(
       : [],
   )
   if (untested.length > 0)
-    throw new Refusal(`the clone does not run ${untested[0]}, so its command in ${testLabel} cannot run. The plan says why`)
+    throw new Refusal(
+      `the clone does not run ${untested[0]}, so its command in ${testLabel} cannot run. The plan says why`,
+    )
   for (const container of started) {
     const command = commandOf(container)
     if (command === undefined) continue
-    await during(`Testing ${serviceOf(container)} on ${host.name}`, () => runCommand(resources, host, container, command))
+    await during(`Testing ${serviceOf(container)} on ${host.name}`, () =>
+      runCommand(resources, host, container, command),
+    )
     result.commands.push(serviceOf(container))
   }
   // A service may have failed since its start.
@@ -116,11 +135,17 @@ function requireAllData({ state }: CloneSource, { restored, lacked, shared }: Re
   const isBackedUp = ({ service, name }: { service: string; name: string }): boolean =>
     Object.values(state.record.backups ?? {}).some((each) => each.service === service && each.survey?.data[name])
   const missing = lacked.filter(({ title, mounts }) => !shared.includes(title) && mounts.some(isBackedUp))
-  if (missing.length > 0) throw new Refusal(`no backup has the data of ${listOf(missing.flatMap(({ services }) => services))}`)
+  if (missing.length > 0)
+    throw new Refusal(`no backup has the data of ${listOf(missing.flatMap(({ services }) => services))}`)
   if (restored.length === 0) throw new Refusal('the backup has no data that a service of the clone mounts')
 }
 
-async function runCommand({ log }: Resources, { engine }: Host, container: ContainerSummary, command: string): Promise<void> {
+async function runCommand(
+  { log }: Resources,
+  { engine }: Host,
+  container: ContainerSummary,
+  command: string,
+): Promise<void> {
   const service = serviceOf(container)
   log(`Running the test command of ${service}`)
   const exec = { Cmd: ['/bin/sh', '-c', command], AttachStdout: true, AttachStderr: true }
@@ -135,11 +160,18 @@ async function runCommand({ log }: Resources, { engine }: Host, container: Conta
   const { ExitCode } = await engine.call<{ ExitCode: number | null }>('GET', `/exec/${Id}/json`)
   const lines = quoted('Output:', `${withoutFrames(output)}`.trimEnd().split('\n').slice(-shownLinesMax).join('\n'))
   if (ExitCode !== 0)
-    throw new PluginError(500, [`the test command of ${service} has exited with status ${ExitCode}`, ...lines].join('\n'))
+    throw new PluginError(
+      500,
+      [`the test command of ${service} has exited with status ${ExitCode}`, ...lines].join('\n'),
+    )
   for (const line of lines) log(line)
 }
 
-function saveResult({ registry: { kv } }: Resources, { project, targets }: TestRequest, result: BackupTest): Promise<void> {
+function saveResult(
+  { registry: { kv } }: Resources,
+  { project, targets }: TestRequest,
+  result: BackupTest,
+): Promise<void> {
   const key = backupTestsPrefix + project
   // The lock of the clone keeps other tests of the project out.
   return inRegistry(async () => {

@@ -83,7 +83,9 @@ export async function planClone(
     try {
       const spareMemory = rooms.get(host.name) ?? Infinity
       if (memory > spareMemory)
-        throw new Refusal(`the clone needs ${neededSizeText(memory)} of memory, but only ${sizeText(spareMemory)} is free`)
+        throw new Refusal(
+          `the clone needs ${neededSizeText(memory)} of memory, but only ${sizeText(spareMemory)} is free`,
+        )
       const { restore, disk } = await planOn(resources, deployment, moment, { ...choice, host }, versions)
       restore.notes.push(...omissions)
       return { host, restore, needs: { disk: disk.needed, memory }, spare: { disk: disk.spare, memory: spareMemory } }
@@ -180,7 +182,11 @@ async function surveyHost(
 }
 
 /** The name of each volume in the Compose file, by Docker's name. */
-async function volumeKeysOf({ volumes }: Resources, moment: SourceMoment, versions: Versions): Promise<Map<string, string>> {
+async function volumeKeysOf(
+  { volumes }: Resources,
+  moment: SourceMoment,
+  versions: Versions,
+): Promise<Map<string, string>> {
   const project = moment.source.state.name
   const backedUp = [...versions.values()].flatMap((each) => each.backedUp?.content.volumes ?? [])
   const mounts = [...versions.values()].flatMap((version) => requestedMounts(specificationOf(version).request))
@@ -279,8 +285,12 @@ async function settleImages(
 function settleFiles(version: ServiceVersion): string[] {
   const { revision, backedUp } = version
   const lacked = revision.mounts.filter(({ path, files }) => files === undefined && !backedUp?.content.files[path])
-  revision.mounts = revision.mounts.map((mount) => (lacked.includes(mount) ? { ...mount, files: emptyDirectory } : mount))
-  return lacked.map(({ path }) => `Neither the backup nor a revision has ./${path} of ${revision.service}, which starts empty.`)
+  revision.mounts = revision.mounts.map((mount) =>
+    lacked.includes(mount) ? { ...mount, files: emptyDirectory } : mount,
+  )
+  return lacked.map(
+    ({ path }) => `Neither the backup nor a revision has ./${path} of ${revision.service}, which starts empty.`,
+  )
 }
 
 /** Programs such as RabbitMQ find their data by the name that Docker has generated. */

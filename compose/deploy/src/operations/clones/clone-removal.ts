@@ -79,7 +79,9 @@ async function removeContainers(
       await (stopsFirst ? engine.containers.remove(Id) : engine.containers.discard(Id))
     }),
   )
-  for (const { Name } of (await networks.list(`?${filterQuery({ label: [`${projectLabel}=${name}`] })}`)) as NetworkDetails[])
+  for (const { Name } of (await networks.list(
+    `?${filterQuery({ label: [`${projectLabel}=${name}`] })}`,
+  )) as NetworkDetails[])
     await networks.remove(Name)
 }
 

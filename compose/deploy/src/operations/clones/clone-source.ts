@@ -40,7 +40,12 @@ export class CloneSource implements ProjectReader {
   readonly #tested: TestedPlace | undefined
 
   /** The helpers have the clone's name, because a command of the source would wait for helpers with the source's name, or end them. */
-  private constructor(resources: Resources, clone: LockedProject, state: ProjectState, tested: TestedPlace | undefined) {
+  private constructor(
+    resources: Resources,
+    clone: LockedProject,
+    state: ProjectState,
+    tested: TestedPlace | undefined,
+  ) {
     this.#resources = resources
     this.#clone = clone
     this.#tested = tested
@@ -51,7 +56,12 @@ export class CloneSource implements ProjectReader {
     )
   }
 
-  static async open(resources: Resources, clone: LockedProject, name: string, tested?: TestedPlace): Promise<CloneSource> {
+  static async open(
+    resources: Resources,
+    clone: LockedProject,
+    name: string,
+    tested?: TestedPlace,
+  ): Promise<CloneSource> {
     const record = (await resources.records.projects()).get(name) ?? emptyProjectRecord()
     if (record.clone?.isIsolated) throw new Refusal(backupObstacle(name, record.clone))
     return new CloneSource(resources, clone, await observeProject(resources, name, record), tested)
@@ -152,5 +162,9 @@ function withFilesOf(stored: ServiceVersion | undefined, version: ServiceVersion
     version.backedUp?.content.files[mount.path]
       ? mount
       : (stored.revision.mounts.find(({ path }) => path === mount.path) ?? mount)
-  return { ...version, host: stored.host, revision: { ...version.revision, mounts: version.revision.mounts.map(filled) } }
+  return {
+    ...version,
+    host: stored.host,
+    revision: { ...version.revision, mounts: version.revision.mounts.map(filled) },
+  }
 }

@@ -20,7 +20,13 @@ import type { LockedProject } from '../projects/locked-project.ts'
 import { mountsOn } from '../relocation/mounted-paths.ts'
 import { type CopiedItem, emptyPlan, type RestorePlan } from '../restores/restore-plan.ts'
 import type { RestoreTarget } from '../restores/restore-targets.ts'
-import { depthOf, type LocatedData, locateData, type RestoredItem, restoredItemsOf } from '../restores/restored-items.ts'
+import {
+  depthOf,
+  type LocatedData,
+  locateData,
+  type RestoredItem,
+  restoredItemsOf,
+} from '../restores/restored-items.ts'
 import type { CloneSource, PastService } from './clone-source.ts'
 
 /** The data that one takeover, restore or move has set aside on one host. */
@@ -94,19 +100,24 @@ export async function planClonedData(
   const { copies, covered } = await planCopies(moment, ordinary, origins)
   const wanted = ordinary.flatMap((data) => (covered.includes(data) ? [] : { ...data, ...origins.get(data)?.wanted }))
   const choices = chooseBackups(wanted, { backups, at, now: Date.now(), mountedKeys: [], command: undefined })
-  const restored = withSeparateData(await restoredItemsOf(deployment, targets, wanted, choices), choices).map((each) => ({
-    ...each,
-    key: located.find(({ item }) => item === each.item)?.key ?? each.key,
-  }))
+  const restored = withSeparateData(await restoredItemsOf(deployment, targets, wanted, choices), choices).map(
+    (each) => ({
+      ...each,
+      key: located.find(({ item }) => item === each.item)?.key ?? each.key,
+    }),
+  )
   const isFilled = ({ item }: LocatedData): boolean => [...restored, ...copies].some((each) => each.item === item)
   const lacked = located.filter((data) => !isFilled(data))
   const fateOf = ({ item }: LocatedData): string => (item.place.isEmpty ? 'starts empty' : 'stays as it is')
   const notes = lacked.flatMap((data) => {
-    if (shared.includes(data)) return `${source.state.name} has a share in place of ${data.title}, which ${fateOf(data)}.`
+    if (shared.includes(data))
+      return `${source.state.name} has a share in place of ${data.title}, which ${fateOf(data)}.`
     return covered.includes(data) ? [] : `No backup has ${data.title}, which ${fateOf(data)}.`
   })
   for (const { title, choice } of restored.filter(({ choice }) => choice.backup.dataHost !== ''))
-    notes.push(`${source.state.name} has separate data on each host, and ${title} gets the data of ${choice.backup.dataHost}.`)
+    notes.push(
+      `${source.state.name} has separate data on each host, and ${title} gets the data of ${choice.backup.dataHost}.`,
+    )
   return {
     ...emptyPlan(at),
     cloneOf: source.state.name,
@@ -120,7 +131,10 @@ export async function planClonedData(
 }
 
 /** A clone keeps absolute paths in its own directory, so they can lie inside a mount whose backup does not have them. */
-function withSeparateData(restored: readonly RestoredItem[], choices: ReadonlyMap<LocatedData, DataChoice>): RestoredItem[] {
+function withSeparateData(
+  restored: readonly RestoredItem[],
+  choices: ReadonlyMap<LocatedData, DataChoice>,
+): RestoredItem[] {
   return restored.flatMap((each, at) => {
     const { item, host, key, isIncluded } = each
     const outer = restored
@@ -152,7 +166,9 @@ function originOf({ source, services, backups, at, setAside }: SourceMoment, dat
       mount,
     })),
   )
-  const same = all.find((each) => data.mounts.some(({ service, name }) => each.service === service && each.name === name))
+  const same = all.find((each) =>
+    data.mounts.some(({ service, name }) => each.service === service && each.name === name),
+  )
   if (same === undefined) return undefined
   const key = keyOf(same.mount)
   const mounts = all.filter(({ mount }) => keyOf(mount) === key).map(({ service, name }) => ({ service, name }))

@@ -49,7 +49,9 @@ export async function beginClone(
 ): Promise<Deployment> {
   // The start of a deployment would adopt the containers of plain Compose.
   const containers = await resources.hosts.collect<{ Labels: Record<string, string> }[]>('/containers/json?all=1')
-  const isRunning = containers.some(({ value }) => value.some(({ Labels }) => composeIdentity(Labels)?.project === name))
+  const isRunning = containers.some(({ value }) =>
+    value.some(({ Labels }) => composeIdentity(Labels)?.project === name),
+  )
   if (isRunning && (await resources.records.project(name)).clone === undefined) throw nameTaken(name)
   const deployment = await beginCloning(resources, name)
   try {

@@ -46,7 +46,11 @@ export async function sourceVolumeObstacles(
 }
 
 /** Why Compose may not delete a volume if its command is unknown. Compose deletes the volumes of its file, also for another project. */
-export async function clonedVolumeObstacle({ records }: Resources, owner: string, volume: string): Promise<string | undefined> {
+export async function clonedVolumeObstacle(
+  { records }: Resources,
+  owner: string,
+  volume: string,
+): Promise<string | undefined> {
   const [name] = [...(await records.projects())].find(([, { clone }]) => clone?.source === owner) ?? []
   return (
     name &&
@@ -81,7 +85,9 @@ async function sourceMountObstacles(
   const borrowed = Object.entries(project.services).flatMap(([service, { volumes_from = [] }]) =>
     volumes_from.flatMap((entry) => {
       const [, reference] = /^container:([^:]+)/.exec(entry) ?? []
-      const isOfSource = sourceContainers.some(({ value }) => value.Id === reference || value.Names.includes(`/${reference}`))
+      const isOfSource = sourceContainers.some(
+        ({ value }) => value.Id === reference || value.Names.includes(`/${reference}`),
+      )
       return isOfSource
         ? `${service} of ${name} would mount data of ${clone.source}: the volumes of ${reference}. Remove that entry of "volumes_from".`
         : []
@@ -90,7 +96,11 @@ async function sourceMountObstacles(
   return union(mountsOf(project, directory).flatMap(obstacleOf), borrowed)
 }
 
-export async function dataOfProject({ volumes }: Resources, name: string, record: ProjectRecord): Promise<DataOfProject> {
+export async function dataOfProject(
+  { volumes }: Resources,
+  name: string,
+  record: ProjectRecord,
+): Promise<DataOfProject> {
   const services = Object.values(record.services)
   const keys = union(...services.map(({ paths }) => Object.keys(paths)), sharedIn(record.dataModes))
   const namesOf = (kind: string): string[] =>

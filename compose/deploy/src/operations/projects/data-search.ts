@@ -127,7 +127,9 @@ class DataSearch {
     const searches = this.#reachable.map(async (host) => {
       // The project directory on a host may have the data of the project that was cloned.
       const hasChosenDirectory =
-        record.clone !== undefined || projectPathsOn(record, host.name).length > 0 || record.outdatedDirectories?.includes(host.name)
+        record.clone !== undefined ||
+        projectPathsOn(record, host.name).length > 0 ||
+        record.outdatedDirectories?.includes(host.name)
       const inPlace =
         item.kind === 'project' && !hasChosenDirectory ? [posix.join(directory, item.name), directory] : []
       const paths = [this.#pathOn(host, item), ...inPlace]

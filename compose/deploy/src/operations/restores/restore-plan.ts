@@ -22,7 +22,14 @@ import type { ProjectWithFiles } from '../projects/deployed-files.ts'
 import { containersOf } from '../projects/project-state.ts'
 import type { Original } from '../relocation/original.ts'
 import { lacksContent, requireShares } from './marked-data.ts'
-import { type BuildImage, type MissingVolume, missingVolumes, NeedsCheckout, NeedsDeployment, type Recreation } from './recreation.ts'
+import {
+  type BuildImage,
+  type MissingVolume,
+  missingVolumes,
+  NeedsCheckout,
+  NeedsDeployment,
+  type Recreation,
+} from './recreation.ts'
 import {
   noBackup,
   requireAllData,

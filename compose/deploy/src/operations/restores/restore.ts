@@ -135,7 +135,8 @@ export async function applyRestore(
     plan.cloneOf === undefined
       ? `Repair the service, and run "docker rollcall ${command}". Alternatively, restore an older backup with --at.`
       : `To see the logs, run "docker rollcall compose -p ${state.name} logs".`
-  if (faults.length > 0) throw new StartFailure(faults, `The data is restored on ${listOf(restoredHosts(plan))}. ${advice}`)
+  if (faults.length > 0)
+    throw new StartFailure(faults, `The data is restored on ${listOf(restoredHosts(plan))}. ${advice}`)
 }
 
 const createdBy = ({ recreations }: RestorePlan): string[] =>
@@ -208,7 +209,8 @@ async function download(resources: Resources, deployment: Deployment, plan: Rest
 
 /** Docker refuses to remove a volume that a container mounts. */
 async function discardDownloads({ recovery }: Deployment, plan: RestorePlan): Promise<void> {
-  for (const host of union(changedData(plan).map((each) => each.host))) await recovery.call(host, 'discard').catch(() => {})
+  for (const host of union(changedData(plan).map((each) => each.host)))
+    await recovery.call(host, 'discard').catch(() => {})
   for (const { host, request } of plan.volumes) await host.engine.volumes.remove(request.Name).catch(() => {})
 }
 
@@ -346,8 +348,7 @@ async function swapData(
     await deployment.confirmLock()
     const result = await recovery.call(host, 'swap', deployment.state.name)
     if ('refusal' in result) {
-      if (canGiveUp && host === hosts[0])
-        return { refusal: `${host.name}: ${result.refusal}`, emptyDirectories }
+      if (canGiveUp && host === hosts[0]) return { refusal: `${host.name}: ${result.refusal}`, emptyDirectories }
       throw new Refusal(`${host.name}: ${result.refusal}`)
     }
     if (result.emptyDirectories.length > 0) emptyDirectories.set(host, result.emptyDirectories)

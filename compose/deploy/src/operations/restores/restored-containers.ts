@@ -10,7 +10,14 @@ import type { Resources } from '../../resources/resources.ts'
 import { serviceOf } from '../backups/backed-up-data.ts'
 import { inspectProject, type Original } from '../relocation/original.ts'
 import { specificationOf } from '../relocation/specification.ts'
-import { type BuildImage, type MissingVolume, missingNetworks, missingVolumes, settleVersion, specificationsOf } from './recreation.ts'
+import {
+  type BuildImage,
+  type MissingVolume,
+  missingNetworks,
+  missingVolumes,
+  settleVersion,
+  specificationsOf,
+} from './recreation.ts'
 import { requireFeasible, usersToStop } from './restore-obstacles.ts'
 import type { RestorePlan } from './restore-plan.ts'
 import { type TargetFacts, withDependencies } from './restore-targets.ts'

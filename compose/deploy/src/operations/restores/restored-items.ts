@@ -31,10 +31,10 @@ export interface RestoredItem extends LocatedData {
 }
 
 /** All data that gets new content. */
-export const changedData = (plan: { restored: readonly LocatedData[]; copies: readonly LocatedData[] }): LocatedData[] => [
-  ...plan.restored,
-  ...plan.copies,
-]
+export const changedData = (plan: {
+  restored: readonly LocatedData[]
+  copies: readonly LocatedData[]
+}): LocatedData[] => [...plan.restored, ...plan.copies]
 
 /** The chosen backups of a service's data, the newest first. @param keys of further data that the service mounts */
 export function backupsOf(

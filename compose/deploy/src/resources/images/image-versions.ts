@@ -59,7 +59,10 @@ export class ImageVersions {
     const isOther = ({ name }: { name: string }): boolean => name !== project
     for (const [reference, { projects }] of await this.#records.list())
       if (!projects.every(isOther))
-        await this.#records.change(reference, async (record) => ({ ...record, projects: record.projects.filter(isOther) }))
+        await this.#records.change(reference, async (record) => ({
+          ...record,
+          projects: record.projects.filter(isOther),
+        }))
   }
 
   /**
