@@ -3,13 +3,14 @@ import { readFileSync } from 'node:fs'
 import { print } from 'registrator/print'
 import type { Host } from 'rollcall-core/engine/hosts'
 import { intervalAdvice, intervalIn, intervalText } from 'rollcall-core/model/backups/backup-policy'
-import { addedTargets, type BackupSettings, type FurtherTarget } from 'rollcall-core/model/backups/recovery-plan'
+import { addedTargets, type BackupSettings, type FurtherTarget, readableTargets } from 'rollcall-core/model/backups/recovery-plan'
 import { directoriesOf, presentDirectoryOf } from 'rollcall-core/model/backups/target-directories'
 import { messageOf, PluginError, Refusal } from 'rollcall-core/model/errors'
 import { listOf } from 'rollcall-core/model/lists'
 import { changeSettings, readSettings, settingsVersion } from '../../resources/backups/backup-settings.ts'
 import { type RecoveryHosts, unableHost } from '../../resources/backups/recovery-hosts.ts'
 import { withPasswords } from '../../resources/backups/target-passwords.ts'
+import { forgetRemovedTargets } from '../../resources/backups/test-results.ts'
 import type { Resources } from '../../resources/resources.ts'
 import { parseOperands, UsageError } from '../command-line.ts'
 
@@ -73,11 +74,12 @@ async function listTargets(resources: Resources, recovery: RecoveryHosts): Promi
 /** @returns the message for the user */
 async function removeTarget(resources: Resources, recovery: RecoveryHosts, url: string): Promise<string> {
   if ((await recovery.capable()).length === 0) throw new Refusal(unableHost('each host'))
-  await changeSettings(resources, recovery, (settings) => {
+  const remaining = await changeSettings(resources, recovery, (settings) => {
     const urls = addedTargets(settings).map((each) => each.url)
     if (takeTarget(settings, url) === undefined)
       throw new PluginError(404, `there is no target ${JSON.stringify(url)}. Targets: ${urls.join(', ') || 'none'}`)
   })
+  await forgetRemovedTargets(resources, readableTargets(remaining).map((each) => each.url))
   return `No more backups go to ${url}. Its backups were not deleted.`
 }
 

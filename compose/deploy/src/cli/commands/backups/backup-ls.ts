@@ -18,6 +18,7 @@ import type { Resources } from '../../../resources/resources.ts'
 import { parseOperands } from '../../command-line.ts'
 import { table } from '../tables.ts'
 import { labelAdvice, requireProject, titleOf } from './backup-operands.ts'
+import { logBackupTests } from './backup-test-lines.ts'
 
 /** Exits with status 1 if a repository cannot be read. */
 export async function list(resources: Resources, recovery: RecoveryHosts, args: string[]): Promise<number> {
@@ -56,6 +57,7 @@ async function listProject(
     print(backupTable(backups, Date.now()))
     // Scripts read the rows from standard output.
     log(`\n${table([summaryTitles, await summaryRow(recovery, project, record, all)])}`)
+    await logBackupTests(resources, [project])
   } else if (record === undefined && faults.length === 0) await requireProject(resources, project)
   else if (record && unknown !== undefined)
     throw new PluginError(
@@ -86,6 +88,7 @@ async function listProjects(resources: Resources, recovery: RecoveryHosts): Prom
   }
   if (rows.length > 0) print(table([summaryTitles, ...rows]))
   else resources.log(`No backups found. ${records.size > 0 ? labelAdvice : targetAdvice}`)
+  await logBackupTests(resources, rows.map(([project = '']) => project))
   return faults
 }
 
