@@ -1,10 +1,11 @@
 /**
  * Runs random histories of a project with backups. Continues after a failed seed, and then exits with status 1.
  *
- *   node test/soak/histories.ts [--seeds 1-200] [--steps 10] [--on restic|doubles|docker] [--failover | --settings]
+ *   node test/soak/histories.ts [--seeds 1-200] [--steps 10] [--on restic|doubles|docker] [--failover | --settings] [--clones]
  *
  * `restic` is the doubles with the real restic. `docker` needs root, and runs all seeds on one cluster.
  * `--failover` gives the project `x-rollcall: {failover: true}`, and compares power cuts with the promises of `status`.
+ * `--clones` adds steps that make, replace, test and delete clones, and that interrupt those commands.
  * `--settings` drops and changes the keys of `x-rollcall`, and requires an explicit value for each loss of protection.
  */
 import assert from 'node:assert/strict'
@@ -12,7 +13,7 @@ import { execFileSync } from 'node:child_process'
 import { parseArgs } from 'node:util'
 import { BenchDriver } from '../../compose/test/histories/bench-driver.ts'
 import { FailoverDriver } from '../../compose/test/histories/failover-driver.ts'
-import { runFailoverHistory, runHistory, runSettingsHistory } from '../../compose/test/histories/history.ts'
+import { runCloneHistory, runFailoverCloneHistory, runFailoverHistory, runHistory, runSettingsHistory } from '../../compose/test/histories/history.ts'
 import { SettingsDriver } from '../../compose/test/histories/settings-driver.ts'
 import { HistoryHosts } from '../docker/backups/history-driver.ts'
 import { parseSeeds } from './seed-list.ts'
@@ -23,10 +24,11 @@ const { values } = parseArgs({
     steps: { type: 'string', default: '10' },
     on: { type: 'string', default: 'restic' },
     failover: { type: 'boolean', default: false },
+    clones: { type: 'boolean', default: false },
     settings: { type: 'boolean', default: false },
   },
 })
-const { on, steps, failover, settings } = values
+const { on, steps, failover, settings, clones } = values
 assert.match(on, /^(restic|doubles|docker)$/, `--on: expected restic, doubles or docker, received "${on}"`)
 assert.match(steps, /^[1-9]\d*$/, `--steps: expected a positive number, received "${steps}"`)
 assert.ok(!failover || on !== 'docker', '--failover: expected --on restic or --on doubles, received docker')
@@ -34,6 +36,7 @@ assert.ok(
   !settings || (on !== 'docker' && !failover),
   '--settings: expected --on restic or --on doubles, and no --failover',
 )
+assert.ok(!clones || (on !== 'docker' && !settings), '--clones: expected --on restic or --on doubles, and no --settings')
 const seeds = parseSeeds(values.seeds)
 const hosts = on === 'docker' ? new HistoryHosts() : undefined
 const failedSeeds: number[] = []
@@ -42,6 +45,8 @@ const totals: Record<string, number> = {}
 const { log } = console
 
 function run(seed: number): Promise<Record<string, number>> {
+  if (clones && failover) return runFailoverCloneHistory(new FailoverDriver(on === 'restic'), seed, Number(steps))
+  if (clones) return runCloneHistory(new BenchDriver(on === 'restic'), seed, Number(steps))
   if (failover) return runFailoverHistory(new FailoverDriver(on === 'restic'), seed, Number(steps))
   if (settings) return runSettingsHistory(new SettingsDriver(on === 'restic'), seed, Number(steps))
   return runHistory(hosts?.driverFor(seed) ?? new BenchDriver(on === 'restic'), seed, Number(steps))
@@ -76,7 +81,7 @@ log(
 )
 if (failedSeeds.length > 0)
   log(
-    `To repeat the failed seeds: scripts/soak.sh histories ${failedSeeds} --on ${on} --steps ${steps}${failover ? ' --failover' : ''}${settings ? ' --settings' : ''}`,
+    `To repeat the failed seeds: scripts/soak.sh histories ${failedSeeds} --on ${on} --steps ${steps}${failover ? ' --failover' : ''}${settings ? ' --settings' : ''}${clones ? ' --clones' : ''}`,
   )
 log(`${seeds.length - failedSeeds.length} passed, ${failedSeeds.length} failed`)
 process.stdout.write('', () => process.exit(failedSeeds.length > 0 ? 1 : 0))

@@ -35,7 +35,8 @@ async function run(seed: number, mark: string, finder: Finder): Promise<unknown>
   const { BenchDriver } = await load('histories/bench-driver')
   const { FailoverDriver } = await load('histories/failover-driver')
   const { SettingsDriver } = await load('histories/settings-driver')
-  const { runHistory, runFailoverHistory, runSettingsHistory } = await load('histories/history')
+  const { runHistory, runCloneHistory, runFailoverHistory, runSettingsHistory } = await load('histories/history')
+  if (finder === 'clones') return runCloneHistory(new BenchDriver(false), seed)
   if (finder === 'settings') return runSettingsHistory(new SettingsDriver(false), seed)
   return finder ? runFailoverHistory(new FailoverDriver(false), seed) : runHistory(new BenchDriver(false), seed)
 }

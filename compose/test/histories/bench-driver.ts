@@ -10,6 +10,7 @@ import { publishedNames } from '../image-store.ts'
 import { ProjectBench, target } from '../project-bench.ts'
 import type { ProjectFile } from '../project-file.ts'
 import { overviewOf } from './bench-status.ts'
+import { ClusterProbe } from './cluster-probe.ts'
 import { type Container, type Driver, type Mount, type Outcome, sourceOf } from './driver.ts'
 import { localRestic } from './local-restic.ts'
 
@@ -51,6 +52,9 @@ export class BenchDriver implements Driver {
   readonly project = 'shop'
   readonly targetUrl = target
   readonly simulation: NonNullable<Driver['simulation']>
+  readonly probe: ClusterProbe
+  /** Has a host once for each empty disk that the host has got. */
+  readonly reinstalledHosts: string[] = []
   readonly #bench: TrackingBench
 
   constructor(hasRealRestic: boolean, world?: ProjectBench['world'], bench = new TrackingBench(world)) {
@@ -58,6 +62,7 @@ export class BenchDriver implements Driver {
     // The retention depends on the time of day.
     if (world === undefined) bench.time = new Date().setUTCHours(24, 0, 0, 0)
     this.#bench = bench
+    this.probe = new ClusterProbe(bench)
     this.simulation = {
       setClockError(host, error) {
         bench.clockErrors[host] = error
@@ -97,14 +102,14 @@ export class BenchDriver implements Driver {
     return { status, output: bench.log.join('\n') }
   }
 
-  observe(): Container[] {
+  observe(project: string = this.project): Container[] {
     const all = this.#bench.engines.flatMap(({ name: host, isDown, containers }) => {
       const read = (path: string): string => {
         const file = this.#bench.rootOf(host) + path
         return fs.statSync(file, { throwIfNoEntry: false })?.isFile() ? fs.readFileSync(file, 'utf8') : ''
       }
       return containers
-        .filter(({ Labels }) => !isDown && Labels['com.docker.compose.project'] === this.project)
+        .filter(({ Labels }) => !isDown && Labels['com.docker.compose.project'] === project)
         .map(({ Labels, ImageID, isRunning, Mounts }) => ({
           service: Labels['com.docker.compose.service']!,
           host,

@@ -66,4 +66,4 @@ export interface Driver {
 }
 
 /** Translates the name of a volume, or a path on a host, to `Mount.source`. */
-export const sourceOf = (name: string): string => name.replace(/^.*\/files\//, './').replace(/^\w+_/, '')
+export const sourceOf = (name: string): string => name.replace(/^.*\/files\//, './').replace(/^[\w-]+_/, '')

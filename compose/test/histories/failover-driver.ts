@@ -104,13 +104,13 @@ export class FailoverDriver extends BenchDriver {
   }
 
   override async type(line: string, duringMigration?: () => Promise<void>): Promise<Outcome> {
-    // The model would not know a backup between `backup ls` and a restore.
-    if (!/restore|--with-data/.test(line)) await this.pass(1)
+    // The model would not know a backup between `backup ls` and a restore. Nor could it tell the hosts' changes from those of a clone.
+    if (!/restore|--with-data|^(clone|backup test|compose -p)/.test(line)) await this.pass(1)
     return super.type(line, duringMigration)
   }
 
-  override observe(): Container[] {
-    return super.observe().map((each) => ({ ...each, interval: each.mounts.length > 0 ? '1m' : undefined }))
+  override observe(project?: string): Container[] {
+    return super.observe(project).map((each) => ({ ...each, interval: each.mounts.length > 0 ? '1m' : undefined }))
   }
 
   override async runSchedules(): Promise<void> {
@@ -255,6 +255,7 @@ export class FailoverDriver extends BenchDriver {
     const bench = this.#bench
     const engine = bench.engineOf(host)
     engine.containers = engine.containers.filter(({ name }) => name === 'network')
+    this.reinstalledHosts.push(host)
     engine.volumes.clear()
     engine.paths.clear()
     engine.images?.prune()

@@ -125,7 +125,7 @@ export async function beginWithFailover(user: FailoverUser): Promise<void> {
 }
 
 /** The power cut can occur before the standby has a round or a backup with the step's changes. */
-async function runOrdinaryStep(user: FailoverUser, step: Step): Promise<void> {
+export async function runOrdinaryStep<U extends FailoverUser>(user: U, step: Step<U>): Promise<void> {
   const start = user.log.length
   await step.run(user)
   await reunite(user, user.log.slice(start).join('\n'))

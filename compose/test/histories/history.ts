@@ -1,4 +1,7 @@
 /** Runs the random history of one seed. On doubles, a seed always gives the same history. */
+import type { BenchDriver } from './bench-driver.ts'
+import { cloneSteps, failoverCloneSteps } from './clone-steps.ts'
+import { CloneUser } from './clone-user.ts'
 import type { Driver } from './driver.ts'
 import { checkOldData } from './failover-actions.ts'
 import type { FailoverDriver } from './failover-driver.ts'
@@ -16,6 +19,7 @@ interface Outline<U extends User> {
   firstSteps: string[]
   lastStep: string
   afterStep?(user: U): void
+  end?(user: U): Promise<void>
 }
 
 /** Ends with a restore, and closes the driver. @returns `User.counts` @throws Error with the seed and the history */
@@ -47,6 +51,45 @@ export const runFailoverHistory = (
     afterStep: checkOldData,
   })
 
+/** Like `runHistory`, but also makes, replaces, tests and deletes clones. */
+export const runCloneHistory = (
+  driver: BenchDriver,
+  seed: number,
+  length = 10,
+  firstSteps: string[] = [],
+): Promise<User['counts']> =>
+  run(new CloneUser(driver, seed), seed, length, {
+    begin,
+    firstSteps,
+    steps: { ...steps, ...retentionSteps, ...cloneSteps },
+    lastStep: 'restore the project',
+    afterStep: (user) => user.checkClones(),
+    end: deleteClones,
+  })
+
+/** Like `runFailoverHistory`, with the steps of clones. */
+export const runFailoverCloneHistory = (
+  driver: FailoverDriver,
+  seed: number,
+  length = 10,
+  firstSteps: string[] = [],
+): Promise<User['counts']> =>
+  run(new CloneUser(driver, seed), seed, length, {
+    begin: beginWithFailover,
+    firstSteps,
+    steps: { ...failoverSteps, ...failoverCloneSteps },
+    lastStep: 'takeover',
+    afterStep(user) {
+      checkOldData(user)
+      user.checkClones()
+    },
+    end: deleteClones,
+  })
+
+async function deleteClones(user: CloneUser): Promise<void> {
+  for (const name of user.clones.keys()) await user.deleteClone(name)
+}
+
 /** Like `runHistory`, but drops and changes the keys of `x-rollcall`, and ends with a forgotten override file. */
 export const runSettingsHistory = (driver: SettingsDriver, seed: number, length = 10): Promise<User['counts']> =>
   run(new SettingsUser(driver, seed), seed, length, {
@@ -60,7 +103,7 @@ async function run<U extends User>(
   user: U,
   seed: number,
   length: number,
-  { begin, steps, firstSteps, lastStep, afterStep }: Outline<U>,
+  { begin, steps, firstSteps, lastStep, afterStep, end }: Outline<U>,
 ): Promise<User['counts']> {
   try {
     await begin(user)
@@ -77,6 +120,7 @@ async function run<U extends User>(
       afterStep?.(user)
       await (number === length ? user.kept.checkAll() : user.kept.check())
     }
+    await end?.(user)
     return user.counts
   } catch (cause) {
     throw new Error([`seed ${seed}: ${(cause as Error).message}`, ...user.log].join('\n'), { cause })

@@ -7,8 +7,8 @@ interface PlantedBug {
   file: string
   find: string
   replace: string
-  /** Default: the histories without failover. `settings` is the histories that change `x-rollcall`, `months` is the simulation in `test/backup-months`, `hosts` is `test/hosts/sequence.ts`, and `jobs` is `test/jobs/job-sequence.ts`. */
-  foundBy?: 'failover' | 'settings' | 'months' | 'hosts' | 'jobs'
+  /** Default: the histories without failover. `clones` is the histories with clones, `settings` is the histories that change `x-rollcall`, `months` is the simulation in `test/backup-months`, `hosts` is `test/hosts/sequence.ts`, and `jobs` is `test/jobs/job-sequence.ts`. */
+  foundBy?: 'failover' | 'clones' | 'settings' | 'months' | 'hosts' | 'jobs'
 }
 
 export const plantedBugs: Record<string, PlantedBug> = {
@@ -54,6 +54,24 @@ export const plantedBugs: Record<string, PlantedBug> = {
     find: 'keep(backupLabel)',
     replace: 'return',
     foundBy: 'settings',
+  },
+  "clones: a clone keeps production's volume": {
+    file: 'deploy/src/model/clones/isolation.ts',
+    find: "if (type === 'volume') redirect(",
+    replace: 'if (false) redirect(',
+    foundBy: 'clones',
+  },
+  'clones: a clone makes no backup first': {
+    file: 'deploy/src/cli/clones/clone.ts',
+    find: 'await source.backUp()',
+    replace: 'await undefined',
+    foundBy: 'clones',
+  },
+  'clones: a deletion keeps the data that was set aside': {
+    file: 'recovery/src/helper/clone-operations.ts',
+    find: 'of await oldDataOf(clone))',
+    replace: 'of [])',
+    foundBy: 'clones',
   },
   'a takeover mixes two moments': {
     file: 'recovery/src/mirror/standby-backups.ts',

@@ -5,7 +5,7 @@ import { type Backup, contains, type Model, type Moment, mountsOf, named, origin
 
 const day = 86_400_000
 
-const sourcesIn = (text: string): string[] => (text.match(/(?<=the (volume|path) )[\w/-]+/g) ?? []).map(sourceOf)
+export const sourcesIn = (text: string): string[] => (text.match(/(?<=the (volume|path) )[\w/-]+/g) ?? []).map(sourceOf)
 const isSameData = (one: Mount, other: Mount): boolean =>
   one.source === other.source && originOf(one) === originOf(other)
 
