@@ -66,6 +66,7 @@ export function cloneOperations(context: RecoveryContext, restored: RestoredData
       createProjectDirectory(root, clone, path, Number((await rootOwnerOf(context)).split('.')[1]))
       fs.writeFileSync(cloneMarkerOf(root, clone), '', { flush: true })
     },
+    isIsolatedClone: (project: string): boolean => isIsolatedClone(root, project),
     endIsolation: (clone: string): void => fs.rmSync(cloneMarkerOf(root, clone), { force: true }),
     /** Deletes the directory and the old data, if the directory has the marker. The marker goes last. */
     async deleteClone(clone: string): Promise<void> {

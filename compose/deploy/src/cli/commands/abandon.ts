@@ -21,6 +21,7 @@ import { inRegistry } from 'rollcall-core/store/in-registry'
 import { readOwnerships } from 'rollcall-core/store/ownership-records'
 import type { Cluster } from '../../engine/cluster.ts'
 import { concludeIn, movedVolume } from '../../model/moves/concluded-record.ts'
+import { removalCommand } from '../../model/clones/clone-refusals.ts'
 import { dataOnHost, dropHost, mentionsHost } from '../../model/recorded-data.ts'
 import { beginDeployment } from '../../operations/projects/deployment.ts'
 import { reportedBackups } from '../../resources/backups/backup-list.ts'
@@ -144,13 +145,17 @@ export async function abandonHost(
   }
   print(`${name} is abandoned. If it returns, its services stay out of DNS and the private network.`)
   for (const [project, move] of moves) print(`To end the unfinished move, run "${moveCommand(project, move)}".`)
+  // A clone has neither backups nor revisions, and `up` refuses a clone.
+  const clones = new Map([...records].filter(([, { clone }]) => clone?.isIsolated))
+  for (const [project, { clone }] of clones)
+    if (clone?.host === name) print(`The clone ${project} was on ${name}. To delete the clone, run "${removalCommand(project)}".`)
   let affected = union(
     services.map((service) => service.split('/')[0] ?? ''),
     moves.map(([project]) => project),
-  )
+  ).filter((project) => !clones.has(project))
   const recreates = restores || (affected.length > 0 && (await acceptsRecreation(name, isConfirmed)))
   // An earlier run has removed the host from the records.
-  const earlier = abandoned.has(name) ? [...records.keys()] : []
+  const earlier = abandoned.has(name) ? [...records.keys()].filter((project) => !clones.has(project)) : []
   if (recreates)
     affected = await recreateProjects(resources, affected, earlier, predecessors).finally(() => hosts.close())
   else if (reports.some(({ at, oldestAt }) => at > 0 || oldestAt !== undefined))

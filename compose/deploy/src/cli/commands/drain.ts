@@ -67,6 +67,7 @@ export async function drainHost(resources: Resources, name: string): Promise<'em
     const subject = Names[0]?.slice(1) ?? ''
     const hasData = Mounts?.some(({ Type }) => Type === 'volume') || dataPathsOf(container, '').length > 0
     if (records.faults.has(project)) deployed.add(project)
+    else if (records.get(project)?.clone?.isIsolated) continue
     else if (records.get(project)?.outdatedContainers?.[Id])
       outcome.leftovers.push({
         subject,

@@ -1,12 +1,13 @@
-/** `docker rollcall readmit HOST`: takes an abandoned host back. Removes its old containers first, and keeps their data. */
+/** `docker rollcall readmit HOST`: takes an abandoned host back. Removes its old containers first, and keeps their data, except for deleted clones. */
 
 import { print } from 'registrator/print'
 import { nameserversLabel } from 'registry/spanning-networks'
 import type { ContainerSummary } from 'rollcall-core/model/docker-shapes'
 import { Refusal } from 'rollcall-core/model/errors'
 import { composeIdentity } from 'rollcall-core/model/labels'
-import { union } from 'rollcall-core/model/lists'
+import { listOf, union } from 'rollcall-core/model/lists'
 import type { Cluster } from '../../engine/cluster.ts'
+import { deletedClonesOn, removeRemains } from '../../operations/clones/clone-remains.ts'
 import { resourcesOf } from '../../resources/resources.ts'
 import { markedHosts, unmarkHost } from '../../store/host-records.ts'
 import { confirm } from '../confirmation.ts'
@@ -31,7 +32,9 @@ export async function readmit(cluster: Cluster, args: string[], resources = reso
     all.some((each) => each.host !== host && nameserversLabel in each.value.Labels && each.value.Names.includes(own))
   const old = stopped.filter((container) => nameserversLabel in container.Labels || isReplaced(container))
   const kept = stopped.filter((container) => !old.includes(container)).map(({ Names }) => Names[0]?.slice(1))
-  const data = old.flatMap(({ Mounts }) =>
+  const clones = await deletedClonesOn(resources, host)
+  const withData = old.filter(({ Labels }) => !clones.includes(composeIdentity(Labels)?.project ?? ''))
+  const data = withData.flatMap(({ Mounts }) =>
     (Mounts ?? []).flatMap(({ Type, Name, Source, RW }) =>
       Type === 'volume' ? [`volume ${Name}`] : Type === 'bind' && RW ? [Source] : [],
     ),
@@ -48,11 +51,13 @@ export async function readmit(cluster: Cluster, args: string[], resources = reso
     log(
       `These containers on ${name} will only be stopped, because docker rollcall has neither created nor replaced them: ${kept.join(', ')}`,
     )
-  if (stopped.length > 0) await confirm(`Readmit ${name}?`, isConfirmed)
+  if (clones.length > 0) log(`The data of these deleted clones will be deleted on ${name} too: ${listOf(clones)}`)
+  if (stopped.length + clones.length > 0) await confirm(`Readmit ${name}?`, isConfirmed)
   await Promise.all(stopped.map(({ Id }) => host.engine.containers.stop(Id)))
   for (const project of union(old.flatMap(({ Labels }) => composeIdentity(Labels)?.project ?? [])))
     await resources.files.cleanUp(host, project)
   await Promise.all(old.map(({ Id }) => host.engine.containers.remove(Id, { force: true })))
+  for (const clone of clones) await removeRemains(resources, host, clone)
   await unmarkHost(registry, name, 'abandoned')
   print(`${name} takes new containers.`)
   const abandoned = await markedHosts(registry, 'abandoned')

@@ -2,21 +2,29 @@
 import type { Host } from 'rollcall-core/engine/hosts'
 import type { ContainerSummary } from 'rollcall-core/model/docker-shapes'
 import { composeIdentity } from 'rollcall-core/model/labels'
+import { removalCommand } from '../../model/clones/clone-refusals.ts'
 import { dataOnHost } from '../../model/recorded-data.ts'
 import type { Resources } from '../../resources/resources.ts'
 import { overlaps } from '../projects/former-data.ts'
 import { type Leftover, moveCommand } from './drain-plan.ts'
 
-/** Omits the data of the host's containers, which have their own entries. @param all the containers of all hosts */
+/** Omits the data of the host's containers, which have their own entries. An isolated clone has one entry for its containers and data. @param all the containers of all hosts */
 export async function remainingData(
   { records, files }: Resources,
   host: Host,
   all: readonly { host: Host; value: ContainerSummary }[],
 ): Promise<Leftover[]> {
-  const recorded = dataOnHost(await records.projects(), await records.volumes('consistent'), host.name)
-  const needed: Leftover[] = []
+  const projects = await records.projects()
+  const clones = [...projects].flatMap(([name, { clone }]) => (clone?.isIsolated && clone.host === host.name ? name : []))
+  const recorded = dataOnHost(projects, await records.volumes('consistent'), host.name)
+  const needed: Leftover[] = clones.map((name) => ({
+    subject: `clone ${name}`,
+    reason: 'an isolated clone cannot move',
+    advice: removalCommand(name),
+  }))
   const unused: Leftover[] = []
   for (const { project, service, data: subject } of recorded) {
+    if (clones.includes(project)) continue
     const own = all.filter(({ value }) => {
       const identity = composeIdentity(value.Labels)
       return identity?.project === project && identity.service === service && !identity.isOneOff
