@@ -13,8 +13,8 @@ interface MeasuredLoad extends ClusterLoad {
   units: Workload[]
   /** Whether each host runs. */
   isComplete: boolean
-  /** The bytes that the largest running container of a service uses. Undefined if no host has measured one. */
-  memoryOf(project: string, service: string): number | undefined
+  /** The bytes that the largest running container of a service uses, by `PROJECT/SERVICE`, if a host has measured them. */
+  serviceMemory: ReadonlyMap<string, number>
 }
 
 type Samples = ReadonlyMap<string, HostResources | undefined>
@@ -51,13 +51,18 @@ export async function readClusterLoad({ hosts, records, registry }: Resources): 
     projects,
     units,
     isComplete: running.length === hosts.all.length,
-    memoryOf(project, service) {
-      const readings = [...samples.values()]
-        .flatMap((sample) => sample?.Containers ?? [])
-        .flatMap((each) => (each.Project === project && each.Service === service && each.Running && each.Memory) || [])
-      return readings.length > 0 ? Math.max(...readings) : undefined
-    },
+    serviceMemory: serviceMemoryIn(samples),
   }
+}
+
+function serviceMemoryIn(samples: Samples): Map<string, number> {
+  const largest = new Map<string, number>()
+  for (const sample of samples.values())
+    for (const { Project, Service, Running, Memory } of sample?.Containers ?? []) {
+      const key = `${Project}/${Service}`
+      if (Running && Memory) largest.set(key, Math.max(Memory, largest.get(key) ?? 0))
+    }
+  return largest
 }
 
 const unitRank = (unit: string): number => (unit === dataUnit ? 0 : 1)

@@ -72,7 +72,7 @@ export async function planClone(
   const versions = new Map(services.map((service) => [service, all.get(service) as ServiceVersion]))
   const [load, capable] = await Promise.all([readClusterLoad(resources), deployment.recovery.capable()])
   const memory = [...versions].reduce(
-    (sum, [service, version]) => sum + (load.memoryOf(name, service) ?? memoryLimitOf(version)),
+    (sum, [service, version]) => sum + (load.serviceMemory.get(`${name}/${service}`) ?? memoryLimitOf(version)),
     0,
   )
   const required = choice.host ?? moment.setAside?.host
