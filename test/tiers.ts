@@ -63,6 +63,7 @@ export const testRows: readonly TestRow[] = [
   ['compose/test/{checkouts,drain,move,open-cluster}', 'ci', 'deploy', 15],
   ['compose/test/{backup-moments,project-protection,restore-faults}', 'ci', 'deploy', 15],
   ['compose/test/{backup-modes,edited-backups,edited-projects,staged-modes}', 'ci', 'deploy', 15],
+  ['compose/test/{fetched-paths,restored-builds}', 'ci', 'deploy', 15],
   ['compose/test/{earlier-disks,further-targets}', 'ci', 'deploy', 10],
   ['compose/test/{backup-password,recovery-keys}', 'ci', 'deploy', 15],
   ['compose/test/slow/{append-only,reencryption,released-history,released-mirror}', 'ci', 'deploy', 15],

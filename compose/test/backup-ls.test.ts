@@ -4,6 +4,7 @@ import fs from 'node:fs'
 import { assertMentions } from '../../test/mentions.ts'
 import { matchSnapshot } from '../../test/snapshot.ts'
 import { overviewOf } from './histories/bench-status.ts'
+import { target } from './project-bench.ts'
 import { UnitBench } from './unit-bench.ts'
 
 const hour = 3_600_000
@@ -132,6 +133,61 @@ describe('backup ls', function () {
     fs.cpSync(source!, copy!, { recursive: true, preserveTimestamps: true })
     bench.contextOf('host3').files.saveSettings(bench.contextOf('host2').files.settings()!)
     assert.deepEqual((await bench.expect('backup ls shop')).match(/(?<=^db .*)host2.*/gm), ['host2, host3'])
+  })
+
+  describe('in a new cluster', () => {
+    let former: UnitBench
+    beforeEach(async () => {
+      former = bench
+      await former.expect(`backup target ${target}`)
+      for (const name of ['shop', 'queue']) {
+        former.projectName = name
+        await former.expect('compose up -d')
+        await former.expect(`backup now ${name}`)
+      }
+      bench = new UnitBench(former.world)
+    })
+    afterEach(() => {
+      bench.close()
+      bench = former
+    })
+
+    const projects = async (): Promise<string[]> =>
+      (await bench.expect('backup ls')).match(/^(shop|queue)(?= {3})/gm) ?? []
+    function downgrade(...names: string[]): void {
+      const cluster = bench.cluster.bind(bench)
+      bench.cluster = () => {
+        const opened = cluster()
+        for (const host of opened.hosts.all) if (names.includes(host.name)) Object.assign(host, { release: '0.9.0' })
+        return opened
+      }
+    }
+
+    it('lists every project of the target, also after the restore of one project', async () => {
+      assertMentions(await bench.expect('backup ls'), 'No backups found', 'backup target URL')
+      await bench.expect(`backup target ${target}`)
+      assert.deepEqual(await projects(), ['queue', 'shop'])
+      await bench.expect('restore --yes shop')
+      assert.deepEqual(await projects(), ['queue', 'shop'])
+    })
+
+    it('fails if the target cannot be read', async () => {
+      await bench.expect(`backup target --read-only ${target}`)
+      bench.restic.intercept = (call) => call === `list ${target}` && Promise.reject(new Error('the bucket is gone'))
+      assertMentions(await bench.expect('backup ls', 1), 'the bucket is gone')
+    })
+
+    it('asks an upgraded host, and warns if all hosts have release 0.9.0', async () => {
+      await bench.expect(`backup target --read-only ${target}`)
+      downgrade('host1', 'host2')
+      assert.deepEqual(await projects(), ['queue', 'shop'])
+      downgrade('host3')
+      assertMentions(await bench.expect('backup ls'), 'Warning', target, 'host upgrade')
+      assert.deepEqual(
+        bench.helperCalls.filter((call) => call.endsWith('indexedProjects')),
+        ['host3 indexedProjects'],
+      )
+    })
   })
 
   it('advises a label in a cluster without backups', async () => {

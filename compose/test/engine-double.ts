@@ -183,7 +183,11 @@ export class EngineDouble {
     const [statusCode, value] =
       fault === 'refused'
         ? failure(500, 'read-only file system')
-        : this.#respond(route, new URLSearchParams(query), route.endsWith('/archive') ? json : json && JSON.parse(json))
+        : this.#respond(
+            route,
+            new URLSearchParams(query),
+            /\/(archive|build)$/.test(route) ? json : json && JSON.parse(json),
+          )
     if (method !== 'GET' && fault !== 'refused') {
       this.changes.push(route)
       this.onChange()

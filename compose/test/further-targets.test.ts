@@ -44,6 +44,44 @@ describe('a further target', () => {
     bench.restic.intercept = (call) => call.startsWith(failing) && Promise.reject(new Error(message))
   }
 
+  describe('that is new', () => {
+    for (const option of ['', '--interval 1d '])
+      it(`gets the first backups of all projects at once, with "backup target ${option}URL"`, async () => {
+        await bench.apply({ db: service('db', '1h') })
+        bench.projectName = 'blog'
+        await bench.apply({ web: { ...service('web', '1d'), host: 'host2' } })
+        await pass(2, 5 * minute)
+        assertMentions(await bench.expect(`backup target ${option}${target}`), 'first backup of blog and shop')
+        await bench.advance(0)
+        const arrived = (await bench.reports()).filter((each) => each.kind === 'upload' && each.target === target)
+        assert.deepEqual(arrived.flatMap(({ project, at }) => (at > 0 ? project : [])).sort(), ['blog', 'shop'])
+        assert.doesNotMatch(await bench.expect(`backup target ${option}${target}`), /first backup/)
+      })
+
+    it('gets its first backup at once from the host that has taken a project over', async () => {
+      bench.settings = { failover: true, 'takeover-after': '20s' }
+      await bench.protect({ db: { volumes: ['rows:/rows'] }, web: { volumes: ['uploads:/uploads'] } })
+      bench.cutPower('host1')
+      await bench.pass(60)
+      await bench.advance(minute)
+      await bench.expect(`backup target ${target}`)
+      await bench.advance(0)
+      assert.deepEqual(
+        backupsOf('db', target).map(({ host }) => host),
+        ['host2'],
+      )
+    })
+
+    it('waits for a database that has only just started', async () => {
+      await bench.apply({ db: service('db', '1h') })
+      await bench.expect(`backup target ${target}`)
+      await bench.advance(0)
+      assert.equal(backupsOf('db', target).length, 0)
+      await bench.advance(minute)
+      assert.equal(backupsOf('db', target).length, 1)
+    })
+  })
+
   describe('with an interval', () => {
     it('gets the nearest regular backup, with all services of that moment', async () => {
       await bench.expect(`backup target --interval 26m ${target}`)

@@ -23,6 +23,7 @@ const imageLabels: Record<string, object> = {
   'site:1': { 'traefik.http.routers.web.rule': 'Host(`shop.example.com`)' },
 }
 
+const withTag = (name: string): string => (name.includes(':') ? name : `${name}:latest`)
 const missing: Reply = [404, { message: 'No such image' }]
 const progress = (stream: string): Reply => [200, streamOf(`${JSON.stringify({ stream })}\n`)]
 
@@ -39,7 +40,9 @@ export class ImageStore {
   }
 
   find(name: string): Image | undefined {
-    return this.#images.find(({ Id, RepoTags, RepoDigests }) => [Id, ...RepoTags, ...RepoDigests].includes(name))
+    return this.#images.find(({ Id, RepoTags, RepoDigests }) =>
+      [Id, ...RepoTags, ...RepoDigests].includes(withTag(name)),
+    )
   }
 
   /** Like `docker image prune --all`. */
@@ -87,7 +90,7 @@ export class ImageStore {
   }
 
   #build(name: string, source: string): Reply {
-    this.#tag(this.#add({ Id: builtId(source), RepoTags: [], RepoDigests: [] }), name)
+    this.#tag(this.#add({ Id: builtId(source), RepoTags: [], RepoDigests: [] }), withTag(name))
     return progress('Built')
   }
 
