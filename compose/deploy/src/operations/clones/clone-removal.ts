@@ -6,8 +6,7 @@
 import { cloneLabel } from 'registry/clones'
 import { filterQuery } from 'rollcall-core/engine/filters'
 import type { Host } from 'rollcall-core/engine/hosts'
-import type { NetworkDetails, Volume } from 'rollcall-core/model/docker-shapes'
-import { projectLabel } from 'rollcall-core/model/labels'
+import type { Volume } from 'rollcall-core/model/docker-shapes'
 import { emptyProjectRecord } from 'rollcall-core/model/project-record'
 import { cloneNetworkOf } from '../../model/clones/isolation.ts'
 import type { Resources } from '../../resources/resources.ts'
@@ -57,13 +56,17 @@ export async function removeUnusedNetwork({ hosts }: Resources, { state }: Locke
   const { clone } = state.record
   const host = (await hosts.reachable()).find(({ name }) => name === clone?.host)
   if (host === undefined || state.containers.some(({ container }) => cloneLabel in container.Labels)) return
-  await host.engine.call('DELETE', `/networks/${cloneNetworkOf(state.name)}`).catch((error) => {
+  await removeNetwork(host, state.name)
+}
+
+async function removeNetwork({ engine }: Host, clone: string): Promise<void> {
+  await engine.call('DELETE', `/networks/${cloneNetworkOf(clone)}`).catch((error) => {
     if (error.status !== 404) throw error
   })
 }
 
 async function removeContainers(
-  { log, networks }: Resources,
+  { log }: Resources,
   deployment: LockedProject,
   host: Host,
   stopsFirst: boolean,
@@ -79,10 +82,7 @@ async function removeContainers(
       await (stopsFirst ? engine.containers.remove(Id) : engine.containers.discard(Id))
     }),
   )
-  for (const { Name } of (await networks.list(
-    `?${filterQuery({ label: [`${projectLabel}=${name}`] })}`,
-  )) as NetworkDetails[])
-    await networks.remove(Name)
+  await removeNetwork(host, name)
 }
 
 async function removeData({ log, records }: Resources, deployment: LockedProject, host: Host): Promise<void> {

@@ -254,7 +254,7 @@ export class ProjectRevisions {
 
   #append(list: RevisionList, revision: Omit<Revision, 'number' | 'at'>): void {
     const number = (list.revisions.at(-1)?.number ?? 0) + 1
-    const at = new Date().toISOString().replace(/\.\d+/, '')
+    const at = new Date(Date.now()).toISOString().replace(/\.\d+/, '')
     list.revisions = [...list.revisions, { number, at, ...revision }].slice(-keptRevisionsMax)
   }
 
