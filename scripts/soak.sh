@@ -33,7 +33,7 @@
 #   scripts/soak.sh projects [MINUTES]  ten projects split over three Docker hosts while all of it ends at random; then 200 containers (default 20; as root)
 #   scripts/soak.sh differential [SEEDS]  generated Compose projects on one engine and on two hosts, compared (default 1-10, or such as 3,20-25; as root)
 #   scripts/soak.sh sequences [SEEDS]  random commands from two checkouts, with plain Compose and with the plugin, compared (default 1-30, or such as 3,20-25; as root)
-#   scripts/soak.sh histories [SEEDS [--on doubles] [--steps N] [--failover|--settings]]  random histories of a project on doubles with the real restic, each restore or takeover compared with a model (default 1-200)
+#   scripts/soak.sh histories [SEEDS [--on doubles] [--steps N] [--failover|--settings] [--clones]]  random histories of a project on doubles with the real restic, each restore or takeover compared with a model (default 1-200)
 #   scripts/soak.sh docker-histories [SEEDS [--steps N]]  the same on three Docker hosts (default 1-10, with 5 steps; as root)
 #   scripts/soak.sh backup-months [SEEDS]  120 simulated days of backups with growth, full disks, outages, wrong clocks, handovers and a lying sender (default 1-200)
 #   scripts/soak.sh balance [SEEDS]         up to 20 projects on doubles, with losses, reboots and the advice of `status` (default 1-200)
