@@ -50,7 +50,14 @@ describe('the tests of backups', function () {
 
   const key = `${backupTestsPrefix}shop`
   const checks = { commands: ['db'], healthy: [], running: ['web'] }
-  const passed: BackupTest = { from: '', at: Date.UTC(2027, 2, 2), duration: 42_000, backupAt: 0, failure: '', ...checks }
+  const passed: BackupTest = {
+    from: '',
+    at: Date.UTC(2027, 2, 2),
+    duration: 42_000,
+    backupAt: 0,
+    failure: '',
+    ...checks,
+  }
   const store = (...results: BackupTest[]) => bench.agent.client.kv.put(key, JSON.stringify({ format: 1, results }))
 
   it('are expected from the first deployment of the setting on, also if nothing else has changed', async () => {
@@ -100,6 +107,9 @@ describe('the tests of backups', function () {
     await store({ ...passed, from: removed, failure: 'damaged' }, { ...passed, from: kept }, passed)
     await bench.expect(`backup target --remove ${removed}`)
     const results = parseBackupTests((await bench.agent.client.kv.text(key)) ?? '')
-    assert.deepEqual(results.map(({ from }) => from), [kept, ''])
+    assert.deepEqual(
+      results.map(({ from }) => from),
+      [kept, ''],
+    )
   })
 })

@@ -1,12 +1,13 @@
 /** `host reboot` and `host replace` in a cluster with several projects. */
-import { projectRecordsPrefix } from 'registry/deployments'
-import { lockProject } from '../../deploy/src/store/project-lock.ts'
+
 import assert from 'node:assert/strict'
 import { textOf } from 'registry/client'
+import { projectRecordsPrefix } from 'registry/deployments'
 import { parsePlannedWork, plannedWorkKey } from 'registry/planned-work'
 import { placeholderPrefix } from 'rollcall-core/model/failover/failover-plan'
 import { assertMentions } from '../../../test/mentions.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
+import { lockProject } from '../../deploy/src/store/project-lock.ts'
 import { advisedCommands } from '../advice.ts'
 import type { HostBench } from '../hosts/host-bench.ts'
 import { Applications } from './applications.ts'

@@ -217,7 +217,11 @@ export class MachineDouble implements HostMachine {
       this.#bench
         .engineOf(this.server.name)
         .containers.filter(({ Labels }) => 'com.docker.compose.project' in Labels)
-        .map(({ name, Labels, isRunning }) => ({ name, project: Labels['com.docker.compose.project'] as string, state: isRunning ? ('running' as const) : ('stopped' as const) })),
+        .map(({ name, Labels, isRunning }) => ({
+          name,
+          project: Labels['com.docker.compose.project'] as string,
+          state: isRunning ? ('running' as const) : ('stopped' as const),
+        })),
     )
   }
 

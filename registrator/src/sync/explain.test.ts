@@ -44,7 +44,7 @@ describe('explanation', () => {
     const production = named('web', 'a1b2')
     const labels = { ...production.labels, 'rollcall.clone': 'tuesday', 'traefik.enable': 'true' }
     const clone = { ...named('clone', 'c1c1'), labels, env: ['SERVICE_NAME=web', 'SERVICE_IGNORE=false'] }
-    for (const rules of [usualRules, { ...imageRules, internal: true }]) {
+    for (const rules of [imageRules, { ...imageRules, internal: true }]) {
       const desired = desiredServices([production, clone], rules)
       assert.equal(desired.services.length, 1)
       assert.deepEqual(desired, desiredServices([production], rules))

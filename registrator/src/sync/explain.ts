@@ -1,7 +1,7 @@
 /** The output of `registrator explain`: for each port of a container its service, the rules that decided, and the checks' results. */
 
-import { cloneLabel } from 'registry/clones'
 import type { CheckShape, Client } from 'registry/client'
+import { cloneLabel } from 'registry/clones'
 import { containerMarks, defaultCheckId, dockerCheckId } from 'registry/container-marks'
 import { privateNetworkService } from 'registry/model'
 import { oneLine } from 'registry/one-line'
@@ -38,7 +38,8 @@ export function explanation(
   const { id, name, image, state, networkMode, exposed, published } = container
   const life = state.running ? (state.paused ? 'paused' : 'running') : `exited with code ${state.exitCode}`
   const lines = [`${name} (${id.slice(0, 12)}), image ${image}, ${life}, network ${networkMode}`]
-  if (cloneLabel in container.labels) return [...lines, '  not registered: the container belongs to an isolated clone'].map(shownLine)
+  if (cloneLabel in container.labels)
+    return [...lines, '  not registered: the container belongs to an isolated clone'].map(shownLine)
   const own = decisions.filter((decision) => decision.container === id)
   const ignored = new Map<string, string[]>()
   const ignore = (port: string, reason: string) => ignored.get(reason)?.push(port) ?? ignored.set(reason, [port])

@@ -64,8 +64,11 @@ export function overviewLines(
   const { Projects = [] } = overview
   const clones = Projects.flatMap(({ Name, Clone }) => (Clone ? `${Name}: ${cloneText(Clone)}` : []))
   const cloneAnswer: Answer = { Status: '', Text: count(clones.length, 'isolated clone') }
-  const removal = `To delete a clone, run "docker rollcall compose -p ${project ?? 'NAME'} down -v".`
-  const cloneLines = clones.length > 0 ? section('Clones', cloneAnswer, clones, [removal]) : []
+  const removal = `docker rollcall compose -p ${project ?? 'NAME'} down -v`
+  const cloneLines =
+    clones.length > 0
+      ? [...section('Clones', cloneAnswer, clones, ['To delete a clone, run:']), `${indent}  ${removal}`]
+      : []
   // The three answers do not count a clone.
   if (project !== undefined && clones.length > 0) return cloneLines
   const tests = testRows(Projects)
@@ -82,14 +85,22 @@ export function overviewLines(
       ...[...mirrorMethods(overview), ...caveats].map((each) => `${each}.`),
     ]),
     ...section('Backups', { ...backups, Text: `${backups.Text} ${ago(backups.At, Time)}`.trim() }, rows.backups),
-    ...(tests.length > 0 ? section('Tests', testsAnswer(tests), tests.map(({ Text }) => Text)) : []),
+    ...(tests.length > 0
+      ? section(
+          'Tests',
+          testsAnswer(tests),
+          tests.map(({ Text }) => Text),
+        )
+      : []),
     ...cloneLines,
   ]
 }
 
 function testRows(projects: readonly ProjectLineShape[]): Answer[] {
   const rows = projects.flatMap(({ Name, BackupTests = [] }) =>
-    BackupTests.map((test): Answer => ({ Status: test.Failure ? 'critical' : 'passing', Text: backupTestText(Name, test) })),
+    BackupTests.map(
+      (test): Answer => ({ Status: test.Failure ? 'critical' : 'passing', Text: backupTestText(Name, test) }),
+    ),
   )
   return worstFirst(rows)
 }
@@ -97,7 +108,9 @@ function testRows(projects: readonly ProjectLineShape[]): Answer[] {
 function testsAnswer(rows: readonly Answer[]): Answer {
   const failures = rows.filter(({ Status }) => Status === 'critical').length
   const subject = count(failures || rows.length, 'backup test has', 'backup tests have')
-  return failures > 0 ? { Status: 'critical', Text: `${subject} failed` } : { Status: 'passing', Text: `${subject} passed` }
+  return failures > 0
+    ? { Status: 'critical', Text: `${subject} failed` }
+    : { Status: 'passing', Text: `${subject} passed` }
 }
 
 const ago = (at: string | undefined, now: string): string =>

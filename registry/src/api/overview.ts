@@ -289,7 +289,8 @@ export function mirrorMethods({ Projects = [], Takeovers = [] }: OverviewShape):
 const listedProjectsMax = 3
 
 /** The answers then leave to the table of projects what needs no attention. */
-export const hasManyProjects = ({ Projects = [] }: OverviewShape): boolean => Projects.filter(({ Clone }) => Clone === undefined).length > listedProjectsMax
+export const hasManyProjects = ({ Projects = [] }: OverviewShape): boolean =>
+  Projects.filter(({ Clone }) => Clone === undefined).length > listedProjectsMax
 
 export const withoutTakeovers = (loss: HostLossShape): HostLossShape => ({
   ...loss,

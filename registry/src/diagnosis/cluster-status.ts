@@ -116,7 +116,8 @@ function wordsOf(
   isPartial: boolean,
 ): { headline: string; summary: Phrase } {
   if (!state.hasLeader && state.servers.voters === 0 && !isKeptOut(api)) return noClusterText(state, api)
-  if (state.services.size + state.allProjects.length === 0 && problems.length === 0 && isPartial) return nothingVisibleText
+  if (state.services.size + state.allProjects.length === 0 && problems.length === 0 && isPartial)
+    return nothingVisibleText
   return { headline: headline(state, problems), summary: summary(state) }
 }
 

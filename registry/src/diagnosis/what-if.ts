@@ -86,7 +86,9 @@ export function* whatIfSteps(
     ...backupText(state, gone, takeovers, now),
     writeText(Servers, losesLeader, state.servers.nonVoting, hasCopy),
     ...lockText(Locks),
-    ...gone.filter((host) => !(host.isSilent && isTakenOver(host, state))).flatMap((host) => deploymentText(host, state)),
+    ...gone
+      .filter((host) => !(host.isSilent && isTakenOver(host, state)))
+      .flatMap((host) => deploymentText(host, state)),
   ]
   yield {
     Hosts,

@@ -52,7 +52,14 @@ export const reportOf = (hosts: readonly HostReport[], node: NodeName): HostRepo
 /** Whether any host has a multi-host project. Much cheaper than the state of the cluster. */
 export function hasProjects(view: Pick<StoreView, 'containerReports' | 'locations' | 'recordedProjects'>): boolean {
   const listsProjects = ({ node, service }: Location) => readProjects(node.name, service.meta).projects.length > 0
-  return view.containerReports().value.length > 0 || view.locations(privateNetworkService).value.some(listsProjects) || view.recordedProjects().values().some(({ clone }) => clone !== undefined)
+  return (
+    view.containerReports().value.length > 0 ||
+    view.locations(privateNetworkService).value.some(listsProjects) ||
+    view
+      .recordedProjects()
+      .values()
+      .some(({ clone }) => clone !== undefined)
+  )
 }
 
 /** A report from before the host's last failure is outdated, even if the host is back. @param checks the node's checks */

@@ -67,6 +67,7 @@ import { type NoticeList, withNoticeList } from './notices.ts'
 import type { ReadOperation } from './operation.ts'
 import { readOwnerships } from './ownerships.ts'
 import { PreparedQueryTable } from './prepared-queries.ts'
+import { type RecordedProject, readRecordedProjects } from './recorded-projects.ts'
 import {
   type ReplacementPair,
   type ReplacementProgress,
@@ -79,7 +80,6 @@ import type { Sha256 } from './secrets.ts'
 import { readSnapshot, SnapshotReader, type StoreState, writeSnapshot } from './snapshot.ts'
 import { eventsOf, type StateChange } from './state-changes.ts'
 import { applyTransaction, readTransaction } from './txn.ts'
-import { type RecordedProject, readRecordedProjects } from './recorded-projects.ts'
 import { readUncopiedMounts, type UncopiedMounts } from './uncopied-mounts.ts'
 import type { CatalogView, EventRows, Indexed, KeysSnapshot, Location, StateExport, StoreView, Topic } from './view.ts'
 import { Watchers } from './watchers.ts'

@@ -37,8 +37,8 @@ import type { Naming } from './naming.ts'
 import type { NetworkPeers } from './network/network-peers.ts'
 import type { NoticeList } from './notices.ts'
 import type { ReadOperation } from './operation.ts'
-import type { ReplacementProgress } from './replacement.ts'
 import type { RecordedProject } from './recorded-projects.ts'
+import type { ReplacementProgress } from './replacement.ts'
 import type { UncopiedMounts } from './uncopied-mounts.ts'
 
 /**

@@ -38,8 +38,8 @@ import type { NetworkPeers } from '../../store/network/network-peers.ts'
 import type { NoticeList } from '../../store/notices.ts'
 import type { Operation, OperationError, OperationResult, ReadOperation } from '../../store/operation.ts'
 import { hiddenToken } from '../../store/prepared-queries.ts'
-import type { ReplacementProgress } from '../../store/replacement.ts'
 import type { RecordedProject } from '../../store/recorded-projects.ts'
+import type { ReplacementProgress } from '../../store/replacement.ts'
 import type { UncopiedMounts } from '../../store/uncopied-mounts.ts'
 import type {
   CatalogView,

@@ -90,5 +90,5 @@ export function backupTestShape(test: BackupTest): BackupTestShape {
 export function backupTestText(project: string, test: BackupTestShape): string {
   const { From, At, DurationSeconds, Checked, Failure } = test
   const result = `${Failure ? 'failed' : 'passed'}${At && ` at ${At}`} after ${ageText(DurationSeconds * 1000)}`
-  return `${project} ${placeText(From)}: ${result}${Checked && `; checked ${Checked}`}${Failure && `; ${Failure}`}`
+  return `${project} ${placeText(From)}: ${result}${Checked && `; checked ${Checked}`}${Failure && `; cause: ${Failure}`}`
 }

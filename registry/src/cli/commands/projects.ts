@@ -100,7 +100,10 @@ function projectLines(
     ...table(['Service', 'Depends on'], dependencies),
     ...table(['Service', 'Mirror on', 'Age'], mirrors),
     ...table([`Started (${zone()})`, 'Action', 'By', 'Result', 'Details'], history),
-    ...BackupTests.flatMap((test) => ['', ...wrap(`Backup test of ${backupTestText(Name, test)}`, width, '').split('\n')]),
+    ...BackupTests.flatMap((test) => [
+      '',
+      ...wrap(`Backup test of ${backupTestText(Name, test)}`, width, '').split('\n'),
+    ]),
     ...Notes.flatMap((note) => ['', ...wrap(note, width, '').split('\n')]),
   ]
 }

@@ -3,7 +3,12 @@ import { readFileSync } from 'node:fs'
 import { print } from 'registrator/print'
 import type { Host } from 'rollcall-core/engine/hosts'
 import { intervalAdvice, intervalIn, intervalText } from 'rollcall-core/model/backups/backup-policy'
-import { addedTargets, type BackupSettings, type FurtherTarget, readableTargets } from 'rollcall-core/model/backups/recovery-plan'
+import {
+  addedTargets,
+  type BackupSettings,
+  type FurtherTarget,
+  readableTargets,
+} from 'rollcall-core/model/backups/recovery-plan'
 import { directoriesOf, presentDirectoryOf } from 'rollcall-core/model/backups/target-directories'
 import { messageOf, PluginError, Refusal } from 'rollcall-core/model/errors'
 import { listOf } from 'rollcall-core/model/lists'
@@ -79,7 +84,10 @@ async function removeTarget(resources: Resources, recovery: RecoveryHosts, url: 
     if (takeTarget(settings, url) === undefined)
       throw new PluginError(404, `there is no target ${JSON.stringify(url)}. Targets: ${urls.join(', ') || 'none'}`)
   })
-  await forgetRemovedTargets(resources, readableTargets(remaining).map((each) => each.url))
+  await forgetRemovedTargets(
+    resources,
+    readableTargets(remaining).map((each) => each.url),
+  )
   return `No more backups go to ${url}. Its backups were not deleted.`
 }
 

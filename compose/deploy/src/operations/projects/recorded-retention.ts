@@ -96,6 +96,7 @@ function unusedWarnings(record: ProjectRecord, model: ProjectModel): string[] {
     .filter(([, value]) => typeof value === 'number' && !hasBackups(record, model))
     .map(([name]) => `${settingsKey}.${name}`)
   return unused.map(
-    (name) => `${name} has no effect, because project ${model.project.name} has no backups. Add "backup: 1h" to ${settingsKey}.`,
+    (name) =>
+      `${name} has no effect, because project ${model.project.name} has no backups. Add "backup: 1h" to ${settingsKey}.`,
   )
 }

@@ -1,5 +1,11 @@
 /** The results of `backup test`, as the registry stores them. */
-import { type BackupTest, type BackupTests, backupTestsFormat, backupTestsPrefix, parseBackupTests } from 'registry/backup-tests'
+import {
+  type BackupTest,
+  type BackupTests,
+  backupTestsFormat,
+  backupTestsPrefix,
+  parseBackupTests,
+} from 'registry/backup-tests'
 import { textOf } from 'registry/client'
 import { inRegistry } from 'rollcall-core/store/in-registry'
 import type { Cluster } from '../../engine/cluster.ts'

@@ -88,11 +88,15 @@ async function listProjects(resources: Resources, recovery: RecoveryHosts): Prom
   }
   if (rows.length > 0) print(table([summaryTitles, ...rows]))
   else resources.log(`No backups found. ${records.size > 0 ? labelAdvice : targetAdvice}`)
-  await logBackupTests(resources, rows.map(([project = '']) => project))
+  await logBackupTests(
+    resources,
+    rows.map(([project = '']) => project),
+  )
   return faults
 }
 
-const targetAdvice = 'To use the backups of a previous cluster, add their target with "docker rollcall backup target URL".'
+const targetAdvice =
+  'To use the backups of a previous cluster, add their target with "docker rollcall backup target URL".'
 
 /** New columns go at the end, and appear only if a row needs them. */
 function backupTable(backups: readonly Backup[], now: Millis): string {

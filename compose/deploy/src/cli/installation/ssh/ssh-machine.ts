@@ -230,7 +230,8 @@ export class SshMachine implements HostMachine {
   }
 
   async containerStates(): Promise<ContainerState[]> {
-    const format = '{"name":{{json .Names}},"project":{{json (.Label "com.docker.compose.project")}},"state":{{json .State}},"status":{{json .Status}}}'
+    const format =
+      '{"name":{{json .Names}},"project":{{json (.Label "com.docker.compose.project")}},"state":{{json .State}},"status":{{json .Status}}}'
     const lines = linesOf(await this.#must('list the containers', docker`ps -a --format ${format}`))
     return lines
       .filter((line) => line.startsWith('{'))
