@@ -28,7 +28,8 @@ const failure = (status: number, message: string): Reply => [status, { message }
 interface NetworkDouble {
   Id: string
   Name: string
-  Driver?: unknown
+  Driver?: string
+  Labels?: Record<string, string>
   IPAM?: unknown
 }
 
@@ -214,8 +215,10 @@ export class EngineDouble {
       case 'GET /events':
         this.events = new PassThrough()
         return [200, this.events]
-      case 'GET /networks':
-        return [200, this.networks]
+      case 'GET /networks': {
+        const { label = [] } = JSON.parse(query.get('filters') ?? '{}')
+        return [200, filtered(this.networks, new URLSearchParams({ filters: JSON.stringify({ label }) }))]
+      }
       case 'POST /networks/create': {
         const network = { Driver: 'bridge', ...body, Id: randomBytes(32).toString('hex') }
         this.networks.push(network)
@@ -405,7 +408,7 @@ function frameOf(value: unknown): Buffer {
 }
 
 /** An item needs all labels, and one value of each other filter. */
-function filtered<T extends ContainerDouble | Volume>(items: T[], query: URLSearchParams): T[] {
+function filtered<T extends ContainerDouble | Volume | NetworkDouble>(items: T[], query: URLSearchParams): T[] {
   const filters = Object.entries<string[] | object>(JSON.parse(query.get('filters') ?? '{}'))
   return items.filter((item) =>
     filters.every(([filter, given]) => {
