@@ -48,6 +48,7 @@ export const testRows: readonly TestRow[] = [
   ['compose/test/clones/{backup-test,clone,staging}', 'ci', 'deploy', 15],
   ['compose/test/clones/port-forwards', 'default', 'deploy'],
   ['compose/test/{failover,retention}-histories', 'ci', 'deploy', 20],
+  ['compose/test/clone-{faults,histories,hosts}', 'ci', 'deploy', 20],
   ['compose/test/backup-months', 'ci', 'deploy', 90],
   ['compose/test/job-sequences', 'ci', 'deploy', 90],
   ['compose/test/host-sequences', 'ci', 'install', 40],

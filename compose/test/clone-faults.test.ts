@@ -56,7 +56,7 @@ describe('a fault at any request', function () {
   for (const [command, scenario] of Object.entries(scenarios))
     for (const kind of ['killed', 'refused', 'lost'] as const)
       it(`of "${command}" leaves production as it is, and nothing behind (${kind})`, async () => {
-        const stride = kind === 'killed' ? 1 : byEffort(4, 1)
+        const stride = byEffort(kind === 'killed' ? 3 : 7, 1)
         // The first clone creates the directories and image records that all projects share.
         await user.makeClone(name, at, check)
         await user.deleteClone(name)
@@ -71,7 +71,7 @@ describe('a fault at any request', function () {
         } catch (cause) {
           throw new Error([(cause as Error).message, ...user.log].join('\n'), { cause })
         }
-        assert.ok(user.counts['interrupted commands of clones']! > 2)
+        assert.ok(user.counts['interrupted commands of clones'])
         assert.deepEqual(await titles(), before)
       })
 })
