@@ -57,9 +57,11 @@ describe('a fault at any request', function () {
     for (const kind of ['killed', 'refused', 'lost'] as const)
       it(`of "${command}" leaves production as it is, and nothing behind (${kind})`, async () => {
         const stride = byEffort(kind === 'killed' ? 3 : 7, 1)
-        // The first clone creates the directories and image records that all projects share.
-        await user.makeClone(name, at, check)
-        await user.deleteClone(name)
+        // The first clone on a host creates the directories that all projects share.
+        for (const host of user.hosts) {
+          await user.makeClone(name, [...at, '--host', host], check)
+          await user.deleteClone(name)
+        }
         const titles = async (): Promise<string[]> => [...(await user.driver.probe.inventory()).keys()].sort()
         const before = await titles()
         try {

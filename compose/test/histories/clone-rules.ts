@@ -11,13 +11,13 @@ const repositories = / path \/var\/lib\/rollcall-backups\//
 const workingFiles = /\/\.recovery\/|\.rollcall-backup-/
 const testResults = 'key rollcall/deploy/backup-tests/shop'
 
-/** An image tag has the hash of the name. */
+/** The title of an image tag has the hash of the name. */
 const mentions = (text: string, name: string): boolean =>
-  new RegExp(`${name}(?!\\d)|:rollcall-revision-${hash('sha256', name).slice(0, 8)}`).test(text)
+  new RegExp(`${name}(?!\\d)|^\\w+ image \\S+:rollcall-revision-${hash('sha256', name).slice(0, 8)}`).test(text)
 
 /** The titles of the things that have the clone's name, or that contain the name. */
 export const tracesOf = (inventory: Inventory, name: string): string[] =>
-  [...inventory].flatMap(([title, content]) => (title !== testResults && mentions(title + content, name) ? title : []))
+  [...inventory].flatMap(([title, content]) => (title !== testResults && mentions(`${title} ${content}`, name) ? title : []))
 
 /** The command may add backups, and change what has the clone's name in its title. */
 export function checkProduction(before: Inventory, after: Inventory, clone: string): void {
