@@ -214,13 +214,12 @@ describe('a clone', () => {
 
     it("of an adopted project's directory", async () => {
       const engine = bench.engineOf('host1')
-      const labels = { 'com.docker.compose.project': 'shop' }
-      bench.directory = bench.rootOf('shop')
-      const { directory } = bench
-      const binds = [`${directory}/uploads:/uploads`]
-      engine.start(engine.create('shop-web-1', composeRequest('web', { directory, binds, labels })))
-      await site.deploy({ web: { volumes: ['./uploads:/uploads'] } })
-      assert.deepEqual(sourcesOf('shop'), [`${directory}/uploads`])
+      const labels = { 'com.docker.compose.project': 'shop', 'rollcall.backup': '1h' }
+      const settings = { directory: '/opt/shop', binds: ['/opt/shop/uploads:/uploads'], labels }
+      engine.start(engine.create('shop-web-1', composeRequest('web', { ...settings, config: { Image: 'sha256:1' } })))
+      engine.onChange()
+      site.store('shop', 'saved')
+      await bench.expect('compose -p shop restart')
       await bench.expect('clone shop copy --host host1')
       assert.equal(site.read('copy', 'web', '/uploads/file'), 'saved')
       assertSeparateData()

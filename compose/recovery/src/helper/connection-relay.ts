@@ -13,10 +13,7 @@ export async function relayConnections(input: Readable, output: Writable, host: 
   output.write('{}\n')
   const [near, far] = duplexPair()
   const session = performServerHandshake(near)
-  input
-    .once('end', () => session.destroy())
-    .pipe(far, { end: false })
-    .pipe(output)
+  input.pipe(far, { end: false }).pipe(output)
   session.on('stream', (stream, headers) => {
     const port = Number(headers[':authority']?.split(':').at(-1))
     const socket = connect({ host, port, allowHalfOpen: true, noDelay: true })
@@ -27,7 +24,9 @@ export async function relayConnections(input: Readable, output: Writable, host: 
       pipeline(stream, socket, stream, () => {})
     })
   })
-  await once(session, 'close')
+  // A session does not close while nobody reads its output.
+  await Promise.race([once(input, 'end'), once(session, 'close')])
+  session.destroy()
 }
 
 /** Some servers listen only on the container's own address. */

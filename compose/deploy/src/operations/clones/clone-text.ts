@@ -32,7 +32,7 @@ export function describeClone(name: string, { host, restore, needs, spare }: Clo
     `Disk space: ${sizeText(needs.disk)}${outOf(spare.disk)}.`,
     needs.memory > 0
       ? `Memory: about ${sizeText(needs.memory)}${outOf(spare.memory)}.`
-      : `Memory: an unknown part${outOf(spare.memory)}.`,
+      : `Memory: not measured${Number.isFinite(spare.memory) ? `, and ${sizeText(spare.memory)} is free` : ''}.`,
     'The services reach only each other, and have one container each.',
     'The clone has no sites, published ports, shared names, jobs, backups or failover.',
   ]).join('\n  - ')

@@ -131,9 +131,10 @@ export async function applyClone(
 }
 
 export async function applyClonedData(resources: Resources, deployment: Deployment, plan: RestorePlan): Promise<void> {
-  const noteData = (): Promise<void> => {
+  const noteData = async (): Promise<void> => {
     Object.assign(deployment.state.record.clone as CloneRecord, { at: timeOfData(plan) })
-    return deployment.save()
+    // The record has a directory only once its container has started.
+    await deployment.observe()
   }
   try {
     await applyRestore(resources, deployment, plan)

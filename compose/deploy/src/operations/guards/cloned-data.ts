@@ -65,21 +65,27 @@ export function refuseIsolatedClone({ name, record: { clone } }: ProjectState): 
 
 async function sourceMountObstacles(
   resources: Resources,
-  { name, record: { clone }, otherContainers }: ProjectState,
+  { name, record: { clone, services }, otherContainers }: ProjectState,
   { project, directory }: ProjectModel,
 ): Promise<string[]> {
   const source = clone && (await resources.records.projects()).get(clone.source)
   if (clone === undefined || source === undefined) return []
   const data = await dataOfProject(resources, clone.source, source)
+  const own = Object.values(services)
+  const mounts = mountsOf(project, directory)
+  const devices = mounts.flatMap((each) => (each.kind === 'volume' && boundPathOf(declaredVolume(project, each.name))) || [])
   const obstacleOf = ({ kind, name: mounted, service }: Mount): string[] => {
-    const fact = `${service} of ${name} would mount data of ${clone.source}`
-    if (kind === 'volume' && hasVolume(data, declaredVolume(project, mounted)))
-      return [
-        `${fact}: the volume ${mounted}. To use the clone's copy, declare the volume without "name", "external" and "driver_opts".`,
-      ]
-    if (kind === 'path' && overlapsData(data, mounted))
-      return [`${fact}: the path ${mounted}. To use the clone's copy, mount ./${ownPathOf(mounted)} instead.`]
-    return []
+    const fact = `${service} of ${name} would mount data of ${clone.source}: the ${kind} ${mounted}`
+    if (kind === 'volume' && leadsToData(data, declaredVolume(project, mounted))) {
+      // An external volume does not tell its key in the Compose file.
+      const copy = own.flatMap(({ volumes }) => volumes).find((volume) => volume === `${name}_${mounted}`)
+      const keys = copy ? `with only "name: ${copy}"` : 'without "name", "external" and "driver_opts"'
+      return [`${fact}. To use the clone's copy, declare the volume ${keys}.`]
+    }
+    if (kind !== 'path' || devices.includes(mounted) || !overlapsData(data, mounted)) return []
+    const path = ownPathOf(mounted)
+    const hasCopy = own.some(({ paths }) => Object.keys(paths).some((key) => contains(key, `project:${path}`)))
+    return [`${fact}. ${hasCopy ? `To use the clone's copy, mount ./${path} instead` : 'Remove the mount'}.`]
   }
   const sourceContainers = otherContainers.filter(({ value }) => source.containers.some(({ Id }) => Id === value.Id))
   const borrowed = Object.entries(project.services).flatMap(([service, { volumes_from = [] }]) =>
@@ -93,7 +99,7 @@ async function sourceMountObstacles(
         : []
     }),
   )
-  return union(mountsOf(project, directory).flatMap(obstacleOf), borrowed)
+  return union(mounts.flatMap(obstacleOf), borrowed)
 }
 
 export async function dataOfProject(
@@ -123,13 +129,15 @@ export function overlapsData({ volumes, paths }: DataOfProject, path: string): b
   return isInVolume || paths.some((each) => contains(each, path) || (contains(path, each) && !isSystemPath(path)))
 }
 
-/** Volumes with different names can lead to the same share. */
-function hasVolume({ volumes }: DataOfProject, volume: Volume): boolean {
+/** Volumes with different names can lead to the same share or directory. */
+function leadsToData(data: DataOfProject, volume: Volume): boolean {
+  const device = boundPathOf(volume)
+  if (device !== undefined && overlapsData(data, device)) return true
   const shareOf = ({ Driver, DriverOpts }: Volume): string => {
     const { device, o = '', ...others } = DriverOpts ?? {}
     const place = device ? [/\baddr=([^,]+)/.exec(o)?.[1], device.replace(/\/+$/, '')] : Object.entries(others).sort()
     return place.length > 0 ? JSON.stringify([Driver || 'local', place]) : ''
   }
   const share = isNetworkVolume(volume) ? shareOf(volume) : ''
-  return volumes.some((each) => each.Name === volume.Name || (share !== '' && shareOf(each) === share))
+  return data.volumes.some((each) => each.Name === volume.Name || (share !== '' && shareOf(each) === share))
 }
