@@ -68,7 +68,9 @@ try {
     hosts.type(host, `docker volume rm $(docker volume ls -q --filter name=${source.name}_data.rollcall-moved-)`)
   }
   const ratio = median(clones) / median(restores)
-  console.log(`The median clone takes ${ratio.toFixed(2)} times as long as the median restore (goal: at most ${ratioMax}).`)
+  console.log(
+    `The median clone takes ${ratio.toFixed(2)} times as long as the median restore (goal: at most ${ratioMax}).`,
+  )
   if (ratio > ratioMax) process.exitCode = 1
 } finally {
   stopCluster()

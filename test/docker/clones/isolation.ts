@@ -20,7 +20,9 @@ export function startMailServers(): void {
 
 /** @returns for each target the address that has accepted the connection, "unknown name" or "no connection" */
 async function probe(project: string, targets: readonly string[]): Promise<Record<string, string>> {
-  return JSON.parse(await run(`docker rollcall compose -p ${project} exec -T worker python3 /probe.py ${targets.join(' ')}`))
+  return JSON.parse(
+    await run(`docker rollcall compose -p ${project} exec -T worker python3 /probe.py ${targets.join(' ')}`),
+  )
 }
 
 function addressesOf(host: HostName, container: string): string[] {

@@ -16,7 +16,8 @@ export interface Orders {
 
 export const cluster = new DeployCluster(new PrivateHosts('clones'))
 export const shop = new Project(cluster, 'shop')
-export const productionHost = 'host2'
+/** The user's host, so production mounts ./exports of the checkout, which no clone may do. */
+export const productionHost = 'host1'
 export const stagingSite = 'staging.example.com'
 const productionSite = 'shop.example.com'
 const { hosts, network } = cluster
@@ -51,16 +52,12 @@ export async function deployShop(override: string): Promise<void> {
   shop.write('.env', `API_KEY=real-key\nDOMAIN=${productionSite}\n`)
   shop.write('staging.env', `API_KEY=test-key\nDOMAIN=${stagingSite}\n`)
   shop.write('db_password', 'secret\n')
-  // A service goes to the host that has its data.
-  for (const volume of ['data', 'uploads']) {
-    const labels = `--label com.docker.compose.project=shop --label com.docker.compose.volume=${volume}`
-    hosts.type(productionHost, `docker volume create ${labels} shop_${volume}`)
-  }
   await inProject(
     `install -m 644 ${root}/test/docker/{clones/{compose.yml,probe.py},recipes/app.py} .
     chmod 644 db_password; mkdir -p exports
     docker rollcall compose up -d --wait`,
   )
+  assert.deepEqual(shop.layout(), { db: productionHost, web: productionHost, worker: productionHost })
 }
 
 /** Runs commands where no Compose file is, up to the first failure, and confirms their plans. @returns the standard output */

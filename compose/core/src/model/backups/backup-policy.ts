@@ -8,6 +8,8 @@ import { Refusal } from '../errors.ts'
 
 export const backupLabel = 'rollcall.backup'
 export const pauseLabel = 'rollcall.backup.max-pause'
+/** The value is a shell command, which `backup test` runs in the service's container. */
+export const testLabel = 'rollcall.backup.test'
 
 export interface BackupPolicy {
   interval: Millis
@@ -53,7 +55,7 @@ export const turnsBackupsOff = (labels: Labels = {}): boolean => backupLabel in 
 /** The label of backups that a label is, or that its author probably meant. */
 export function meantBackupLabel(label: string): string | undefined {
   const letters = (text: string): string => text.toLowerCase().replace(/[^a-z]/g, '')
-  const known = [backupLabel, pauseLabel]
+  const known = [backupLabel, pauseLabel, testLabel]
   const nearest = known.find((each) => nearestWord(letters(label), [letters(each)]))
   return (
     nearest ?? (/^rollcall[._-]backup/i.test(label) ? (/pause/i.test(label) ? pauseLabel : backupLabel) : undefined)
@@ -64,7 +66,7 @@ export function meantBackupLabel(label: string): string | undefined {
 export function backupLabelFaults(key: string, labels: Labels): string[] {
   return Object.entries(labels).flatMap(([label, value]) => {
     const meant = meantBackupLabel(label)
-    if (meant === undefined) return []
+    if (meant === undefined || label === testLabel) return []
     if (meant !== label) return `${key}.${label} is not a label of Rollcall. Use ${meant}.`
     if (label === backupLabel)
       return intervalIn(value) === undefined ? `${key}.${label} is ${JSON.stringify(value)}; ${intervalAdvice}.` : []

@@ -37,6 +37,12 @@ describe('the labels of backups', () => {
     }
   })
 
+  it('include the command of a backup test', () => {
+    const labels = { 'rollcall.backup.test': 'test -s /data/orders' }
+    assert.deepEqual(unsupportedKeys({ name: 'shop', services: { db: { labels } } }), [])
+    assert.equal(meantBackupLabel('rollcall.backup.tests'), 'rollcall.backup.test')
+  })
+
   it('are recognized when they are mistyped or misplaced', () => {
     for (const label of [
       'rollcall.bakup',

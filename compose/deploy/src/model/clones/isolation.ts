@@ -11,8 +11,6 @@ import { requestedMounts } from 'rollcall-core/model/requested-project'
 import { type ContainerSpecification, identityOfSpecification, markAsEdited } from 'rollcall-core/model/revision'
 import { hostMountsOf, type Specifications } from './cloned-services.ts'
 
-/** The value is a shell command, which `backup test` runs in the service's container. */
-export const testLabel = 'rollcall.backup.test'
 export const volumeKeyLabel = 'com.docker.compose.volume'
 const dependenciesLabel = 'com.docker.compose.depends_on'
 /** Any other label could tell a proxy, a scheduler or Rollcall to treat the container like production's. */
