@@ -74,7 +74,7 @@ export async function testBackup(
     return { result, report }
   } finally {
     await removeClone(resources, deployment).catch((error) =>
-      deployment.warn(`cannot delete the clone: ${messageOf(error)}. Run "${removalCommand(name)}".`),
+      deployment.warn(`cannot delete the clone: ${messageOf(error).replace(/\.$/, '')}. Run "${removalCommand(name)}".`),
     )
     await deployment.release()
   }

@@ -7,9 +7,12 @@ import { cloneLabel } from 'registry/clones'
 import { filterQuery } from 'rollcall-core/engine/filters'
 import type { Host } from 'rollcall-core/engine/hosts'
 import type { Volume } from 'rollcall-core/model/docker-shapes'
+import { PluginError } from 'rollcall-core/model/errors'
+import { listOf } from 'rollcall-core/model/lists'
 import { emptyProjectRecord } from 'rollcall-core/model/project-record'
 import { cloneNetworkOf } from '../../model/clones/isolation.ts'
 import type { Resources } from '../../resources/resources.ts'
+import { readRevisions } from '../../store/revision-records.ts'
 import type { LockedProject } from '../projects/locked-project.ts'
 import type { ProjectWithRevisions } from '../revisions/project-revisions.ts'
 
@@ -36,6 +39,8 @@ export async function removeClone(
     await resources.records.changeVolume(volume, (stored) =>
       stored?.request.Labels?.[cloneLabel] === name ? undefined : stored,
     )
+  const { hosts: uncleared } = await readRevisions(resources.registry, name)
+  if (uncleared.length > 0) throw new PluginError(500, `image tags or files of ${name} remain on ${listOf(uncleared)}`)
   await resources.images.versions.forgetProject(name)
   await deployment.history.erase()
   state.record = emptyProjectRecord()
