@@ -35,7 +35,11 @@ const mention = /\b(Do not run|secured with|while) $/
 
 /** The words without their quotes, and with an example for each placeholder that has a format. */
 const wordsOf = (command: string): string[] =>
-  command.replace('--at TIME', '--at 2h').replace('target URL', 'target s3:s3.invalid/backups').split(' ')
+  command
+    .replace('--at TIME', '--at 2h')
+    .replace('target URL', 'target s3:s3.invalid/backups')
+    .replace('backup test NAME', 'backup test shop')
+    .split(' ')
 
 class Reached extends Error {}
 const isReached = (error: unknown): boolean =>

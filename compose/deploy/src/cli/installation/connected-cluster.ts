@@ -97,8 +97,11 @@ export async function unitsOf({ records, registry }: Resources): Promise<OwnedUn
   return units
 }
 
-export const overviewOf = async ({ registry }: Resources): Promise<OverviewShape | undefined> =>
-  (await inRegistry(() => registry.operator.status())).Overview
+/** Undefined for a cluster without projects. An isolated clone does not count. */
+export async function overviewOf({ registry }: Resources): Promise<OverviewShape | undefined> {
+  const { Overview } = await inRegistry(() => registry.operator.status())
+  return Overview?.Projects?.every(({ Clone }) => Clone) ? undefined : Overview
+}
 
 /** @returns the last obstacle, or nothing if the obstacles have gone in time */
 export async function awaitNoObstacle(
