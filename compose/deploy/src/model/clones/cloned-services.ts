@@ -47,7 +47,7 @@ export function hostMountsOf(specification: ContainerSpecification): ReturnType<
 }
 
 /** What the container needs from its host, such as "its host's network". Undefined for nothing. */
-export function hostNeedOf(specification: ContainerSpecification): string | undefined {
+function hostNeedOf(specification: ContainerSpecification): string | undefined {
   const settings: ContainerRequest['HostConfig'] & HostAccess = specification.request.HostConfig
   const { NetworkMode, PidMode, IpcMode, UTSMode, Devices, DeviceRequests, DeviceCgroupRules, CapAdd } = settings
   if (NetworkMode === 'host') return "its host's network"

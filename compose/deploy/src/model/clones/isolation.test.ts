@@ -3,7 +3,7 @@ import type { ContainerRequest } from 'rollcall-core/model/docker-shapes'
 import type { ContainerSpecification } from 'rollcall-core/model/revision'
 import { isIsolated, isolate, ownVolumes } from './isolation.ts'
 
-const volumes = ownVolumes('copy', new Map([['shop_rows', 'rows']]))
+const volumes = ownVolumes('copy', new Map([['shop_rows', 'rows']]), String)
 
 function specificationOf(service: string, fields: object): ContainerSpecification {
   const Labels = {
@@ -77,7 +77,7 @@ describe('the volumes of a clone', () => {
       ['shop_rows', 'rows'],
     ])
     assert.deepEqual(
-      [...ownVolumes('copy', keys).values()].map(({ Name }) => Name),
+      [...ownVolumes('copy', keys, String).values()].map(({ Name }) => Name),
       ['copy_rows', 'copy_rows-1'],
     )
   })

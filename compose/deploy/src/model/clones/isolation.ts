@@ -1,6 +1,5 @@
 /** Turns the containers of a project into those of a clone, which have their own data and reach only each other. Pure. */
 
-import { hash } from 'node:crypto'
 import { posix } from 'node:path'
 import { cloneLabel } from 'registry/clones'
 import type { ContainerRequest, Labels, NetworkRequest, Volume } from 'rollcall-core/model/docker-shapes'
@@ -42,15 +41,16 @@ export const isolatedNetwork = (clone: string): NetworkRequest => ({
 /**
  * Each volume gets the name that Compose would give it in a project with the clone's name. No volume keeps its driver or its options.
  * @param keys the name of each of production's volumes in the Compose file, by Docker's name
+ * @param hashOf gives 64 hexadecimal digits, as in the name of an anonymous volume
  */
-export function ownVolumes(clone: string, keys: ReadonlyMap<string, string>): Map<string, Volume> {
+export function ownVolumes(clone: string, keys: ReadonlyMap<string, string>, hashOf: (text: string) => string): Map<string, Volume> {
   const volumes = new Map<string, Volume>()
   const usedKeys = new Set<string>()
   for (const [name, wantedKey] of keys) {
     const key = usedKeys.has(wantedKey) ? `${wantedKey}-${usedKeys.size}` : wantedKey
     usedKeys.add(key)
     const own = isAnonymousVolume(name)
-      ? { Name: hash('sha256', `${clone} ${name}`), Labels: { 'com.docker.volume.anonymous': '' } }
+      ? { Name: hashOf(`${clone} ${name}`), Labels: { 'com.docker.volume.anonymous': '' } }
       : { Name: `${clone}_${key}`, Labels: { [projectLabel]: clone, [volumeKeyLabel]: key } }
     volumes.set(name, { Name: own.Name, Driver: 'local', Labels: { ...own.Labels, [cloneLabel]: clone } })
   }

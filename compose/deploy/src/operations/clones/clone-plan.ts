@@ -17,6 +17,7 @@ import { generatedHostnameOf } from '../../model/hostnames.ts'
 import { readClusterLoad } from '../../resources/cluster-load.ts'
 import type { ProvidedImage } from '../../resources/images/images.ts'
 import type { Resources } from '../../resources/resources.ts'
+import { hashOfText } from '../../resources/revisions/revision-files.ts'
 import { dataOfProject, overlapsData } from '../guards/cloned-data.ts'
 import type { Deployment } from '../projects/deployment.ts'
 import { mountsOn } from '../relocation/mounted-paths.ts'
@@ -34,7 +35,7 @@ export interface ClonePlan {
   spare: Room
 }
 
-export interface Room {
+interface Room {
   disk: number
   memory: number
 }
@@ -122,7 +123,7 @@ async function planOn(
   const names: CloneNames = {
     clone,
     readablePaths: await surveyHost(resources, deployment, moment, host, originals, isNew),
-    volumes: ownVolumes(clone, await volumeKeysOf(resources, moment, originals)),
+    volumes: ownVolumes(clone, await volumeKeysOf(resources, moment, originals), hashOfText),
   }
   const volumes = await missingVolumes(resources, host, [...names.volumes.values()], isNew)
   const isolated = new Map(

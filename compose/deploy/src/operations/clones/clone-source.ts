@@ -26,7 +26,7 @@ export interface PastService {
 }
 
 /** A test must not pass because another copy or an older backup is intact. */
-export interface TestedPlace {
+interface TestedPlace {
   /** The URL of a further target, or '' for the hosts. */
   from: string
 }

@@ -30,7 +30,7 @@ import {
 import type { CloneSource, PastService } from './clone-source.ts'
 
 /** The data that one takeover, restore or move has set aside on one host. */
-export interface SetAside {
+interface SetAside {
   host: Host
   at: Millis
   names: string[]

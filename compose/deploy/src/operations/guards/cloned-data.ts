@@ -19,7 +19,7 @@ import type { ProjectState } from '../projects/project-state.ts'
 import type { CreationPlan } from './creation-plan.ts'
 
 /** Everything that leads to the data of a project. */
-export interface DataOfProject {
+interface DataOfProject {
   volumes: Volume[]
   /** Of the hosts. */
   paths: string[]
