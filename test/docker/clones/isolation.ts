@@ -38,7 +38,7 @@ export async function assertIsolated(clone: string): Promise<void> {
   const { host } = new Project(cluster, clone).containers()[0] ?? assert.fail(`${clone} has no container`)
   const [ownDatabase = ''] = addressesOf(host, `${clone}-db-1`)
   const database = addressesOf(productionHost, 'shop-db-1').map((address) => `${address}:5432`)
-  const outsideNames = [`server.example:${port}`, 'shop-db.service.consul:5432']
+  const outsideNames = [`server.example:${port}`, 'shop-web.service.consul:8000', 'shop-db-1.shop_default:5432']
   const outsideAddresses = [`${mailAddress}:${port}`, `${addresses[host]}:${port}`, ...database]
   await until("production's worker reaches all that the clone must not reach", async () => {
     for (const [target, outcome] of Object.entries(await probe('shop', [...outsideNames, ...outsideAddresses])))
