@@ -126,9 +126,11 @@ export class BackupBench extends RollingBench {
     return this.space[host] ?? (size ? Math.max(0, this.freeBytesOn(host) - Math.min(1e9, size / 20)) : 1e12)
   }
 
-  /** The container of a service on a host. */
+  /** The container of a service on a host, other than that of an isolated clone. */
   containerOn(host: HostName, service = 'db'): ContainerDouble | undefined {
-    return this.engineOf(host).containers.find(({ Labels }) => Labels['com.docker.compose.service'] === service)
+    return this.engineOf(host).containers.find(
+      ({ Labels }) => Labels['com.docker.compose.service'] === service && !Labels['rollcall.clone'],
+    )
   }
 
   freezerOf(host: string, { Id }: ContainerDouble): string {
