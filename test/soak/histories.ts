@@ -13,7 +13,13 @@ import { execFileSync } from 'node:child_process'
 import { parseArgs } from 'node:util'
 import { BenchDriver } from '../../compose/test/histories/bench-driver.ts'
 import { FailoverDriver } from '../../compose/test/histories/failover-driver.ts'
-import { runCloneHistory, runFailoverCloneHistory, runFailoverHistory, runHistory, runSettingsHistory } from '../../compose/test/histories/history.ts'
+import {
+  runCloneHistory,
+  runFailoverCloneHistory,
+  runFailoverHistory,
+  runHistory,
+  runSettingsHistory,
+} from '../../compose/test/histories/history.ts'
 import { SettingsDriver } from '../../compose/test/histories/settings-driver.ts'
 import { HistoryHosts } from '../docker/backups/history-driver.ts'
 import { parseSeeds } from './seed-list.ts'
@@ -36,7 +42,10 @@ assert.ok(
   !settings || (on !== 'docker' && !failover),
   '--settings: expected --on restic or --on doubles, and no --failover',
 )
-assert.ok(!clones || (on !== 'docker' && !settings), '--clones: expected --on restic or --on doubles, and no --settings')
+assert.ok(
+  !clones || (on !== 'docker' && !settings),
+  '--clones: expected --on restic or --on doubles, and no --settings',
+)
 const seeds = parseSeeds(values.seeds)
 const hosts = on === 'docker' ? new HistoryHosts() : undefined
 const failedSeeds: number[] = []

@@ -17,7 +17,9 @@ const mentions = (text: string, name: string): boolean =>
 
 /** The titles of the things that have the clone's name, or that contain the name. */
 export const tracesOf = (inventory: Inventory, name: string): string[] =>
-  [...inventory].flatMap(([title, content]) => (title !== testResults && mentions(`${title} ${content}`, name) ? title : []))
+  [...inventory].flatMap(([title, content]) =>
+    title !== testResults && mentions(`${title} ${content}`, name) ? title : [],
+  )
 
 /** The command may add backups, and change what has the clone's name in its title. */
 export function checkProduction(before: Inventory, after: Inventory, clone: string): void {

@@ -43,7 +43,12 @@ export class CloneUser<D extends BenchDriver = BenchDriver> extends User<D> {
   }
 
   /** @param words follow the two names @param check gets the new clone, unless a warning has announced other data */
-  async makeClone(name: string, words: string[], check: (clone: Container[]) => void, fault?: Fault): Promise<CloneOutcome> {
+  async makeClone(
+    name: string,
+    words: string[],
+    check: (clone: Container[]) => void,
+    fault?: Fault,
+  ): Promise<CloneOutcome> {
     const outcome = await this.#complete(['clone shop', name, ...words].join(' '), name, fault)
     assert.equal(outcome.status, 0, `cannot make the clone ${name}`)
     await this.#accept(name, outcome, [], check)
@@ -51,7 +56,12 @@ export class CloneUser<D extends BenchDriver = BenchDriver> extends User<D> {
   }
 
   /** Like `makeClone`. The former data must be set aside, and the containers that ran must run again. */
-  async replaceData(name: string, words: string[], check: (clone: Container[]) => void, fault?: Fault): Promise<CloneOutcome> {
+  async replaceData(
+    name: string,
+    words: string[],
+    check: (clone: Container[]) => void,
+    fault?: Fault,
+  ): Promise<CloneOutcome> {
     const before = this.clones.get(name)!.containers
     const hasContainers = this.driver.observe(name).length > 0
     const outcome = await this.#complete(['clone --replace --yes shop', name, ...words].join(' '), name, fault)
@@ -99,7 +109,9 @@ export class CloneUser<D extends BenchDriver = BenchDriver> extends User<D> {
     const { driver } = this
     const before = await driver.probe.inventory()
     this.log.push(`$ ${line}`)
-    const outcome: CloneOutcome = await (fault ? driver.probe.interrupt(fault, () => driver.type(line)) : driver.type(line))
+    const outcome: CloneOutcome = await (fault
+      ? driver.probe.interrupt(fault, () => driver.type(line))
+      : driver.type(line))
     const { status, output, failedRequest } = outcome
     if (failedRequest) this.log.push(`  ${fault?.kind} at request ${fault?.position}: ${failedRequest}`)
     this.log.push(`${output}${status ? `\nexit status ${status}` : ''}`.replace(/^/gm, '    '))
@@ -130,7 +142,12 @@ export class CloneUser<D extends BenchDriver = BenchDriver> extends User<D> {
   }
 
   /** The clone then writes its own stamps, which must not reach production. */
-  async #accept(name: string, outcome: CloneOutcome, before: Container[], check: (clone: Container[]) => void): Promise<void> {
+  async #accept(
+    name: string,
+    outcome: CloneOutcome,
+    before: Container[],
+    check: (clone: Container[]) => void,
+  ): Promise<void> {
     const { driver, model } = this
     const containers = driver.observe(name)
     checkPlan(model, outcome.output, before, containers)

@@ -93,7 +93,9 @@ async function create(resources: Resources, request: CloneRequest): Promise<void
   } finally {
     if (deployment.state.record.clone?.at === undefined)
       await removeClone(resources, deployment).catch((error) =>
-        deployment.warn(`cannot remove the unfinished clone: ${messageOf(error).replace(/\.$/, '')}. Run "${removalCommand(name)}".`),
+        deployment.warn(
+          `cannot remove the unfinished clone: ${messageOf(error).replace(/\.$/, '')}. Run "${removalCommand(name)}".`,
+        ),
       )
     await deployment.release()
   }

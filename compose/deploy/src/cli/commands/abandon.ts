@@ -20,8 +20,8 @@ import type { ProjectRecord } from 'rollcall-core/model/project-record'
 import { inRegistry } from 'rollcall-core/store/in-registry'
 import { readOwnerships } from 'rollcall-core/store/ownership-records'
 import type { Cluster } from '../../engine/cluster.ts'
-import { concludeIn, movedVolume } from '../../model/moves/concluded-record.ts'
 import { removalCommand } from '../../model/clones/clone-refusals.ts'
+import { concludeIn, movedVolume } from '../../model/moves/concluded-record.ts'
 import { dataOnHost, dropHost, mentionsHost } from '../../model/recorded-data.ts'
 import { beginDeployment } from '../../operations/projects/deployment.ts'
 import { reportedBackups } from '../../resources/backups/backup-list.ts'
@@ -148,7 +148,8 @@ export async function abandonHost(
   // A clone has neither backups nor revisions, and `up` refuses a clone.
   const clones = new Map([...records].filter(([, { clone }]) => clone?.isIsolated))
   for (const [project, { clone }] of clones)
-    if (clone?.host === name) print(`The clone ${project} was on ${name}. To delete the clone, run "${removalCommand(project)}".`)
+    if (clone?.host === name)
+      print(`The clone ${project} was on ${name}. To delete the clone, run "${removalCommand(project)}".`)
   let affected = union(
     services.map((service) => service.split('/')[0] ?? ''),
     moves.map(([project]) => project),

@@ -74,7 +74,9 @@ export async function testBackup(
     return { result, report }
   } finally {
     await removeClone(resources, deployment).catch((error) =>
-      deployment.warn(`cannot delete the clone: ${messageOf(error).replace(/\.$/, '')}. Run "${removalCommand(name)}".`),
+      deployment.warn(
+        `cannot delete the clone: ${messageOf(error).replace(/\.$/, '')}. Run "${removalCommand(name)}".`,
+      ),
     )
     await deployment.release()
   }

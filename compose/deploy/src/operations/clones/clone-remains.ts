@@ -29,13 +29,17 @@ export async function deletedClonesOn(resources: Resources, host: Host): Promise
 export async function removeRemains(resources: Resources, host: Host, name: string): Promise<void> {
   const { engine } = host
   await using recovery = new RecoveryHosts(resources)
-  if (await engine.find(`/networks/${cloneNetworkOf(name)}`)) await engine.call('DELETE', `/networks/${cloneNetworkOf(name)}`)
+  if (await engine.find(`/networks/${cloneNetworkOf(name)}`))
+    await engine.call('DELETE', `/networks/${cloneNetworkOf(name)}`)
   await releaseImages(host, name, [])
   for (const { Name } of await volumesWith(host, `${cloneLabel}=${name}`)) await engine.volumes.remove(Name)
   await recovery.call(host, 'deleteClone', name)
 }
 
 async function volumesWith({ engine }: Host, label: string): Promise<Volume[]> {
-  const { Volumes } = await engine.call<{ Volumes: Volume[] | null }>('GET', `/volumes?${filterQuery({ label: [label] })}`)
+  const { Volumes } = await engine.call<{ Volumes: Volume[] | null }>(
+    'GET',
+    `/volumes?${filterQuery({ label: [label] })}`,
+  )
   return Volumes ?? []
 }

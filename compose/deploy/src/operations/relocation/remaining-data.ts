@@ -15,7 +15,9 @@ export async function remainingData(
   all: readonly { host: Host; value: ContainerSummary }[],
 ): Promise<Leftover[]> {
   const projects = await records.projects()
-  const clones = [...projects].flatMap(([name, { clone }]) => (clone?.isIsolated && clone.host === host.name ? name : []))
+  const clones = [...projects].flatMap(([name, { clone }]) =>
+    clone?.isIsolated && clone.host === host.name ? name : [],
+  )
   const recorded = dataOnHost(projects, await records.volumes('consistent'), host.name)
   const needed: Leftover[] = clones.map((name) => ({
     subject: `clone ${name}`,
