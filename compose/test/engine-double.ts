@@ -29,7 +29,7 @@ interface NetworkDouble {
   Id: string
   Name: string
   Driver?: string
-  Labels?: Record<string, string>
+  Labels?: Record<string, string> | null
   IPAM?: unknown
 }
 

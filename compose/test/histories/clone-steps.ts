@@ -39,7 +39,7 @@ export const failoverCloneSteps: Record<string, Step<CloneUser<FailoverDriver>>>
   ...Object.fromEntries(
     Object.entries(cloneSteps).map(([name, step]) => [
       name,
-      { ...step, run: (user: CloneUser<FailoverDriver>) => runOrdinaryStep(user, step) },
+      { ...step, run: (user: CloneUser<FailoverDriver>) => runOrdinaryStep<typeof user>(user, step) },
     ]),
   ),
   'clone what a takeover has set aside': { weight: 10, isPossible: hasRoom, run: cloneLostWrites },

@@ -74,7 +74,7 @@ export const runFailoverCloneHistory = (
   length = 10,
   firstSteps: string[] = [],
 ): Promise<User['counts']> =>
-  run(new CloneUser(driver, seed), seed, length, {
+  run<CloneUser<FailoverDriver>>(new CloneUser(driver, seed), seed, length, {
     begin: beginWithFailover,
     firstSteps,
     steps: { ...failoverSteps, ...failoverCloneSteps },
