@@ -140,7 +140,7 @@ function stagingTests(): void {
     await run(take('--replace'))
     assert.deepEqual(await ordersAt(stagingSite), present)
     assert.deepEqual(visit('/secrets', stagingSite), { password: 'secret', apiKey: 'test-key' })
-    assert.match(staging.resources('volume').join('\n'), /shop-staging_data\.rollcall-moved-/)
+    assertMentions(onAllHosts('docker volume ls -q'), 'shop-staging_data.rollcall-moved-')
   })
 
   it('are removed like any project', async () => {
@@ -202,6 +202,6 @@ function lostDataTests(): void {
     await run(failoverGuide.take('FROM STDIN', { 1041: lastId }))
     assert.deepEqual((await ordersAt()).rows, rows)
     assertNothingLeft('rescue')
-    assert.match(shop.resources('volume').join('\n'), /shop_data\.rollcall-moved-/)
+    assertMentions(onAllHosts('docker volume ls -q'), 'shop_data.rollcall-moved-')
   })
 }

@@ -208,7 +208,7 @@ function powerCutTests(): void {
     await reader.type(`${redisCli} setnx order:1042 "$(${read})"`, [failover])
     await reader.type('docker rollcall compose -p rescue down -v', [failover])
     await reader.type('docker rollcall prune counter', [failover])
-    assert.doesNotMatch(counter.resources('volume').join('\n'), /rollcall-moved/)
+    assert.doesNotMatch(hosts.type('host1', 'docker volume ls -q'), /rollcall-moved/)
   })
 
   it('through a rehearsal, which loses nothing', async () => {
