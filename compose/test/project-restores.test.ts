@@ -198,6 +198,21 @@ describe('the data of a project', () => {
       })
     })
 
+    for (const host of ['host2', 'host3'])
+      it(`on ${host} leaves previous data that the advised command deletes`, async () => {
+        await prepare({ db: { ...db, host: 'host2', volumes: ['data:/data', './files:/files', '/srv/shop:/srv'] } })
+        for (const path of ['/files/one', '/srv/one']) bench.writeFile('db', path, 'one')
+        const previous = (): string[] => fs.globSync(`${bench.rootOf('host2')}/**/*.rollcall-moved-*`)
+        assertMentions(
+          await bench.expect(`restore --yes shop --host ${host}`),
+          'on host2, run "docker rollcall prune shop"',
+        )
+        assert.equal(previous().length, 3)
+        await bench.expect('prune shop --yes --allow-data-loss')
+        assert.deepEqual(previous(), [])
+        assert.equal(rows(), 'saved')
+      })
+
     it('does not start a service that its user has stopped', async () => {
       await prepare()
       await bench.expect('compose stop db')

@@ -1,10 +1,10 @@
 /** Translates between the paths that a container has seen and the directories of its backup. Pure. */
 import { posix } from 'node:path'
 import { unescape as percentDecoded } from 'node:querystring'
-import { isWithin } from 'rollcall-core/files/byte-paths'
 import type { BackedUpContainer } from 'rollcall-core/model/backups/backed-up-containers'
 import type { Backup } from 'rollcall-core/model/backups/backup-order'
 import { composeIdentity } from 'rollcall-core/model/labels'
+import { contains } from 'rollcall-core/model/placement/project-data'
 
 export interface StoredMount {
   /** The path in the container. */
@@ -40,7 +40,7 @@ export function storedMountsOf(backup: Backup, containers: readonly BackedUpCont
     const keys = [Name ?? [], Source].flat().map((key) => (inVolume ? posix.join(key, inVolume, '.') : key))
     const matches = names.flatMap((name) => {
       const stored = backup.data?.[name]?.key
-      const key = keys.find((each) => stored !== undefined && isWithin(each, stored))
+      const key = keys.find((each) => stored !== undefined && `${each}/`.startsWith(`${stored}/`))
       return key === undefined ? [] : { target, name, subpath: key.slice(stored?.length) }
     })
     return matches.slice(0, 1)
@@ -50,8 +50,8 @@ export function storedMountsOf(backup: Backup, containers: readonly BackedUpCont
 /** The innermost mount that has the path, and then the mounts below the path. Each mount follows the mounts that it covers. */
 export function partsOf(mounts: readonly StoredMount[], path: string): StoredPart[] {
   const sorted = mounts.toSorted((one, other) => one.target.length - other.target.length)
-  const outer = sorted.findLast(({ target }) => isWithin(path, target))
-  const inner = sorted.filter(({ target }) => target !== path && (path === '/' || isWithin(target, path)))
+  const outer = sorted.findLast(({ target }) => contains(target, path))
+  const inner = sorted.filter(({ target }) => target !== path && contains(path, target))
   return [
     ...(outer ? [{ ...outer, inside: path.slice(outer.target.length) }] : []),
     ...inner.map((mount) => ({ ...mount, inside: '' })),
