@@ -5,7 +5,7 @@ a clone starts from a new backup, leaves production alone, and is deleted withou
       - Fill the volume copy_rows and the path /var/lib/rollcall-projects/copy/files/uploads from the backup of TIME (N old, N).
       - Create db and web with the images and settings of the backup of TIME.
       - Disk space: N of the 1 TB that is free.
-      - Memory: an unknown part.
+      - Memory: not measured.
       - The services reach only each other, and have one container each.
       - The clone has no sites, published ports, shared names, jobs, backups or failover.
     Downloading the backup of db from host2
@@ -45,7 +45,7 @@ a clone of an earlier time has the data, the images, the read-only files and the
       - Create db with the images and settings of the backup of TIME.
       - Create front with the images and settings of revision 1.
       - Disk space: N of the 1 TB that is free.
-      - Memory: an unknown part.
+      - Memory: not measured.
       - The services reach only each other, and have one container each.
       - The clone has no sites, published ports, shared names, jobs, backups or failover.
     Downloading the backup of db from host2
@@ -93,7 +93,7 @@ a clone with --set-aside has the data that a restore has replaced, and leaves th
       - Fill the path /var/lib/rollcall-projects/copy/files/uploads with a copy of /var/lib/rollcall-projects/shop/files/uploads.rollcall-moved-shop-TIME (set aside at TIME, N).
       - Create db and web with the images and settings of the backup of TIME.
       - Disk space: N of the 1 TB that is free.
-      - Memory: an unknown part.
+      - Memory: not measured.
       - The services reach only each other, and have one container each.
       - The clone has no sites, published ports, shared names, jobs, backups or failover.
     Copying shop_rows.rollcall-moved-shop-TIME on host1

@@ -43,7 +43,11 @@ export const isolatedNetwork = (clone: string): NetworkRequest => ({
  * @param keys the name of each of production's volumes in the Compose file, by Docker's name
  * @param hashOf gives 64 hexadecimal digits, as in the name of an anonymous volume
  */
-export function ownVolumes(clone: string, keys: ReadonlyMap<string, string>, hashOf: (text: string) => string): Map<string, Volume> {
+export function ownVolumes(
+  clone: string,
+  keys: ReadonlyMap<string, string>,
+  hashOf: (text: string) => string,
+): Map<string, Volume> {
   const volumes = new Map<string, Volume>()
   const usedKeys = new Set<string>()
   for (const [name, wantedKey] of keys) {

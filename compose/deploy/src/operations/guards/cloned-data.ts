@@ -73,7 +73,9 @@ async function sourceMountObstacles(
   const data = await dataOfProject(resources, clone.source, source)
   const own = Object.values(services)
   const mounts = mountsOf(project, directory)
-  const devices = mounts.flatMap((each) => (each.kind === 'volume' && boundPathOf(declaredVolume(project, each.name))) || [])
+  const devices = mounts.flatMap(
+    (each) => (each.kind === 'volume' && boundPathOf(declaredVolume(project, each.name))) || [],
+  )
   const obstacleOf = ({ kind, name: mounted, service }: Mount): string[] => {
     const fact = `${service} of ${name} would mount data of ${clone.source}: the ${kind} ${mounted}`
     if (kind === 'volume' && leadsToData(data, declaredVolume(project, mounted))) {
