@@ -220,7 +220,7 @@ describe("the plugin's proxy", () => {
   })
 
   it('refuses a record of a newer format', async () => {
-    await bench.agent.put(`rollcall/deploy/projects/${project}`, '{"format":4}')
+    await bench.agent.put(`rollcall/deploy/projects/${project}`, '{"format":5}')
     await assert.rejects(bench.up('web'), matchSnapshot)
   })
 

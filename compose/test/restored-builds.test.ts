@@ -86,6 +86,12 @@ describe('a restore in a new cluster, whose hosts lack the built image,', functi
     assertNothingCreated()
   })
 
+  it('asks before the build, which changes the image of the project', async () => {
+    put('.', composeFile({ worker: { image }, web: { build: '.' } }))
+    assertMentions(await bench.expect('restore shop', 1), 'add --yes')
+    assert.equal(buildCount(), 0)
+  })
+
   it('creates nothing if the build fails', async () => {
     put('.', composeFile({ web: { build: '.' }, worker: { image } }))
     fs.rmSync('Dockerfile')

@@ -1,7 +1,7 @@
 the plugin's proxy warns when a replacement mounts another path:
   - "Warning: db now mounts /db at /data. Its former data stays in /srv/db."
 the plugin's proxy refuses a record of a newer format:
-  - "PluginError: proxy: the record of project web-shop_2 has format 4, and this plugin reads format 3. Upgrade docker-rollcall."
+  - "PluginError: proxy: the record of project web-shop_2 has format 5, and this plugin reads format 4. Upgrade docker-rollcall."
 the plugin's proxy does not remove unrelated volumes of one name:
   - "PluginError: proxy: host1 and host2 have separate volumes named data. Run `docker volume rm` on the host that you mean."
 the plugin's proxy hides Rollcall's own containers and volumes, and refuses to touch them or to prune:

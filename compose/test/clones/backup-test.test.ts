@@ -80,6 +80,31 @@ describe('backup test', () => {
       assertMentions(await test('', 1), 'a pack is damaged')
     })
 
+  it('names a service with backups that the clone leaves out', async () => {
+    const admin = { volumes: ['settings:/settings', '/var/run/docker.sock:/var/run/docker.sock'] }
+    await bench.apply({ ...bench.file, admin })
+    await bench.expect('backup now shop')
+    assertMentions(await test(), 'not tested: admin')
+  })
+
+  it('fails if the place lacks a backup that its sender has reported', async () => {
+    await bench.advance(60_000)
+    await bench.expect('backup now shop')
+    await bench.advance(5000)
+    const list = bench.restic.list.bind(bench.restic)
+    // restic skips a damaged snapshot with a warning.
+    bench.restic.list = async (repository) =>
+      (await list(repository)).sort((one, other) => one.time.localeCompare(other.time)).slice(0, -1)
+    assertMentions(await test('', 1), 'cannot be read')
+  })
+
+  it('fails in a new cluster if the target lacks the database', async () => {
+    await bench.agent.client.kv.delete('rollcall/deploy/projects/shop')
+    const list = bench.restic.list.bind(bench.restic)
+    bench.restic.list = async (repository) => (repository.url.includes('shop.db') ? [] : list(repository))
+    assertMentions(await test(`--from ${target}`, 1), 'no backup has the data of db')
+  })
+
   it('fails for a database that cannot start, until a later test passes', async () => {
     bench.program = (service, container) => void (service === 'db' && container.exit(1))
     await test('', 1)

@@ -1,6 +1,8 @@
 /** What a new clone gets: its data, its versions, its services and its host. */
 import assert from 'node:assert/strict'
+import { once } from 'node:events'
 import fs from 'node:fs'
+import { createServer } from 'node:net'
 import type { HostResources } from 'registry/resources'
 import { assertMentions } from '../../../test/mentions.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
@@ -210,6 +212,16 @@ describe('a clone', () => {
       site.store('shop', 'later')
       assert.equal(site.read('copy', 'web', '/rows/file'), 'saved')
       assert.equal(site.read('copy', 'web', '/certs/key'), 'of the host')
+    })
+
+    it('of a read-only directory with the socket of another program', async () => {
+      const root = bench.rootOf('host1')
+      put(root, { 'srv/pg/lock': 'of the host' })
+      await using server = createServer().listen(`${root}/srv/pg/s`)
+      await once(server, 'listening')
+      await site.deploy({ web: { host: 'host1', volumes: ['rows:/rows', '/srv/pg:/pg:ro'] } })
+      await bench.expect('clone shop copy --host host1')
+      assert.equal(site.read('copy', 'web', '/pg/lock'), undefined)
     })
 
     it("of an adopted project's directory", async () => {

@@ -159,6 +159,18 @@ describe('a project that began as a clone', () => {
       await assertProductionHasData()
     })
 
+    it('refuses a second down -v, when the clone is gone', async () => {
+      await site.downWithFile('preview', '--volumes')
+      await assert.rejects(site.downWithFile('preview', '--volumes'), mentioning('the volume rows', 'shop'))
+      await assertProductionHasData()
+    })
+
+    it('has a record that the plugin of 0.9.0 refuses', async () => {
+      const formatOf = async (project: string): Promise<unknown> =>
+        JSON.parse((await bench.agent.client.kv.text(`rollcall/deploy/projects/${project}`)) ?? '').format
+      assert.deepEqual([await formatOf('shop'), await formatOf('preview')], [3, 4])
+    })
+
     it('refuses down -v after the end of the isolation', async () => {
       await endIsolation()
       await assert.rejects(site.downWithFile('preview', '--volumes'), mentioning('the volume rows', 'shop'))

@@ -1,12 +1,14 @@
 /**
  * Reads the project records of all releases. Up to release 0.9.0, the format told which plugins could change the project: 1 for any plugin,
- * 2 with units, and 3 with scheduled jobs. All three formats have the same fields. Pure.
+ * 2 with units, and 3 with scheduled jobs. Format 4 adds `clone`. No format changes a field of an earlier format. Pure.
  */
 import { composeIdentity } from '../model/labels.ts'
 import type { ProjectRecord } from '../model/project-record.ts'
 
-/** The format of all new records. */
-export const projectFormat = 3
+export const projectFormatMax = 4
+
+/** A plugin that ignored `clone` would end the isolation, and mount the data of the source. */
+export const projectFormatOf = ({ clone }: ProjectRecord): number => (clone ? 4 : 3)
 
 export function migratedProject({ format: _, ...record }: ProjectRecord & { format: number }): ProjectRecord {
   return withDirectories(record)

@@ -5,7 +5,7 @@
  */
 
 import { type Client, type KvOperation, textOf, UnexpectedAnswer } from 'registry/client'
-import { migratedProject, projectFormat } from 'rollcall-core/migrations/project-records'
+import { migratedProject, projectFormatMax, projectFormatOf } from 'rollcall-core/migrations/project-records'
 import { exposesOptions } from 'rollcall-core/migrations/volume-records'
 import { Refusal } from 'rollcall-core/model/errors'
 import { followTakeover } from 'rollcall-core/model/failover/failover-records'
@@ -93,7 +93,7 @@ export class Records {
 
   /** Fails unless the session still holds the project's lock. */
   saveProject(name: string, record: ProjectRecord, session: string): Promise<void> {
-    return writeUnderLock(this.#registry, name, session, `${prefix}projects/${name}`, record, projectFormat)
+    return writeUnderLock(this.#registry, name, session, `${prefix}projects/${name}`, record, projectFormatOf(record))
   }
 
   /** Projects can share a volume, so its record is changed with check-and-set. `change` returns undefined to delete the record. */
@@ -149,7 +149,9 @@ export class Records {
 
 function parseProject(name: string, text: string): ProjectRecord {
   const place = `the record of project ${name}`
-  return migratedProject(storedJson(text, projectSchema(name), place, repairAdvice(`projects/${name}`), projectFormat))
+  return migratedProject(
+    storedJson(text, projectSchema(name), place, repairAdvice(`projects/${name}`), projectFormatMax),
+  )
 }
 
 function parseVolume(name: string, text: string): VolumeRecord {

@@ -28,8 +28,16 @@ interface HostSurvey {
   /** Whether an earlier project with the clone's name has left data, which the deletion of the clone would include. */
   isTaken: boolean
   missing: string[]
-  /** The paths that lead to data of the source, such as through a symbolic link, or to a network mount. */
+  /** The paths that lead to data of the source, such as through a symbolic link, to a network mount, or to a socket. */
   written: string[]
+}
+
+/** A read-only mount does not prevent a connection. */
+async function hasSocket(path: string): Promise<boolean> {
+  const stats = fs.statSync(path)
+  if (!stats.isDirectory()) return stats.isSocket()
+  for await (const entry of await fs.promises.opendir(path, { recursive: true })) if (entry.isSocket()) return true
+  return false
 }
 
 export function cloneOperations(context: RecoveryContext, restored: RestoredData) {
@@ -52,10 +60,14 @@ export function cloneOperations(context: RecoveryContext, restored: RestoredData
         const resolved = table.resolve(path)
         return table.isOnNetwork(resolved) || data.some((each) => isWithin(each, resolved) || isWithin(resolved, each))
       })
+      const others = paths.filter((path) => !written.includes(path))
+      const missing = others.filter((path) => !fs.existsSync(root + table.resolve(path)))
+      for (const path of others)
+        if (!missing.includes(path) && (await hasSocket(root + table.resolve(path)))) written.push(path)
       const directory = placeOf(root, directoryOf(clone))
       return {
         isTaken: !directory.isEmpty || (await oldDataOf(clone)).length > 0,
-        missing: paths.filter((path) => !written.includes(path) && !fs.existsSync(root + table.resolve(path))),
+        missing,
         written,
       }
     },

@@ -25,6 +25,8 @@ export interface BackupTest {
   healthy: string[]
   /** The services without a health check that have kept running. */
   running: string[]
+  /** The services with backups that the clone has left out. */
+  untested?: string[]
 }
 
 /** The value of a project's key. */
@@ -45,7 +47,7 @@ export interface TestInterval {
 export function parseBackupTests(value: string): BackupTest[] {
   const { format, results } = storedFields(value)
   return listOf(format === backupTestsFormat ? results : [], 20, (result) => {
-    const { from, at, duration, backupAt, failure, commands, healthy, running } = fieldsOf(result)
+    const { from, at, duration, backupAt, failure, commands, healthy, running, untested } = fieldsOf(result)
     return {
       from: shownReason(from),
       at: millisOf(at),
@@ -55,6 +57,7 @@ export function parseBackupTests(value: string): BackupTest[] {
       commands: namesOf(commands),
       healthy: namesOf(healthy),
       running: namesOf(running),
+      ...(untested !== undefined && { untested: namesOf(untested) }),
     }
   })
 }
@@ -62,11 +65,12 @@ export function parseBackupTests(value: string): BackupTest[] {
 const namesOf = (value: unknown): string[] => listOf(value, 200, shownReason)
 
 /** What a test has checked, such as "the test command of db; the health checks of db and web". */
-export function checksText({ commands, healthy, running }: BackupTest): string {
+export function checksText({ commands, healthy, running, untested = [] }: BackupTest): string {
   return [
     commands.length > 0 ? `the test ${commands.length > 1 ? 'commands' : 'command'} of ${listed(commands)}` : [],
     healthy.length > 0 ? `the health ${healthy.length > 1 ? 'checks' : 'check'} of ${listed(healthy)}` : [],
     running.length > 0 ? `the start of ${listed(running)}` : [],
+    untested.length > 0 ? `not tested: ${listed(untested)}` : [],
   ]
     .flat()
     .join('; ')

@@ -16,7 +16,7 @@ import {
   plannedStandbys,
   shareWarnings,
 } from '../../operations/failover/standby-choices.ts'
-import { refuseIsolatedClone, sourceVolumeObstacles } from '../../operations/guards/cloned-data.ts'
+import { foreignVolumeObstacles, refuseIsolatedClone } from '../../operations/guards/cloned-data.ts'
 import { safetyObstacles } from '../../operations/guards/obstacles.ts'
 import { unableJobHost } from '../../operations/jobs/job-plans.ts'
 import type { LockedProject } from '../../operations/projects/locked-project.ts'
@@ -126,7 +126,7 @@ export async function requireChangeable(
   if (creatingCommands.includes(command)) refuseIsolatedClone(deployment.state)
   // Compose would delete the volumes of its file, whichever project has created them.
   if (command === 'down' && (isSet(parsed, 'volumes') || isSet(parsed, 'v'))) {
-    const obstacles = await sourceVolumeObstacles(context, deployment.state, local.project)
+    const obstacles = await foreignVolumeObstacles(context, deployment.state, local.project)
     if (obstacles.length > 0) throw new Refusal(obstacles.join('\n'))
   }
   const removesOrphans = local.removesOrphans && [...creatingCommands, 'down', 'kill'].includes(command)

@@ -77,7 +77,7 @@ export async function restore(cluster: Cluster, args: string[], resources = reso
     const plan = await planRestore(resources, deployment, {
       service,
       host,
-      build: imageBuilder(cluster, project),
+      build: imageBuilder(cluster, project, flags.has('yes')),
       at: unfinished?.moments ? (at === resumedAt ? undefined : at) : (at ?? resumedAt),
       ...(unfinished?.services && { isWanted: (name: string) => unfinished.services?.includes(name) === true }),
     })

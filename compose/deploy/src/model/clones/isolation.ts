@@ -141,6 +141,8 @@ function isolateNetwork(
 function limitEffects({ HostConfig }: ContainerRequest): void {
   // A host that runs out of memory ends the clone first.
   Object.assign(HostConfig, { OomScoreAdj: 1000, OomKillDisable: false })
+  // A busy host gives production eight times as much of its processors.
+  Object.assign(HostConfig, { CpuShares: 128 })
   // Other drivers send the log to production's collector.
   HostConfig.LogConfig = { Type: 'json-file', Config: { 'max-size': '10m', 'max-file': '3' } }
 }

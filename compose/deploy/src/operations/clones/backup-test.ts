@@ -1,6 +1,7 @@
 /** Rehearses a restore: clones the newest backup, checks the services, and deletes the clone. */
 
 import { buffer } from 'node:stream/consumers'
+import type { BackupReport } from 'registry/backup-reports'
 import {
   type BackupTest,
   type BackupTests,
@@ -12,12 +13,14 @@ import { shownReason } from 'registry/deployments'
 import type { Millis } from 'registry/model'
 import { during } from 'rollcall-core/engine/activities'
 import type { Host } from 'rollcall-core/engine/hosts'
+import { type Backup, timeText } from 'rollcall-core/model/backups/backup-order'
 import { testLabel } from 'rollcall-core/model/backups/backup-policy'
 import type { ContainerSummary } from 'rollcall-core/model/docker-shapes'
 import { messageOf, PluginError, Refusal } from 'rollcall-core/model/errors'
-import { listOf } from 'rollcall-core/model/lists'
+import { listOf, union } from 'rollcall-core/model/lists'
 import { inRegistry } from 'rollcall-core/store/in-registry'
 import { removalCommand } from '../../model/clones/clone-refusals.ts'
+import { reportedBackups } from '../../resources/backups/backup-list.ts'
 import type { Resources } from '../../resources/resources.ts'
 import { serviceOf } from '../backups/backed-up-data.ts'
 import type { Deployment } from '../projects/deployment.ts'
@@ -30,6 +33,7 @@ import { planClone } from './clone-plan.ts'
 import { removeClone } from './clone-removal.ts'
 import { CloneSource } from './clone-source.ts'
 import { describeClone, timeOfData } from './clone-text.ts'
+import type { SourceMoment } from './cloned-data.ts'
 import { applyClone, beginClone, momentOf } from './clones.ts'
 
 interface TestRequest {
@@ -86,20 +90,26 @@ export async function testBackup(
 async function rehearse(
   resources: Resources,
   deployment: Deployment,
-  { project, from, host: wantedHost }: TestRequest,
+  request: TestRequest,
   result: BackupTest,
 ): Promise<void> {
+  const { project, from, host: wantedHost } = request
+  // Before the listing, because a backup may arrive in between.
+  const reports = await reportedBackups(resources)
   await using source = await CloneSource.open(resources, deployment, project, { from })
   const moment = await momentOf(resources, source, { at: undefined, usesSetAside: false, host: wantedHost })
   const plan = await planClone(resources, deployment, moment, { services: [], host: wantedHost, isNew: true })
   const { host, restore } = plan
   result.backupAt = timeOfData(restore)
   resources.log(describeClone(deployment.state.name, plan, Date.now()))
-  requireAllData(source, restore)
+  requireAllData(moment, restore)
+  requireNewest(reports, moment.backups, request)
   await applyClone(resources, deployment, moment, plan)
   const started = containersOf(deployment.state)
     .map(({ container }) => container)
     .filter(({ Names }) => restore.started.includes(Names[0]?.slice(1) ?? ''))
+  const leftOut = servicesWithBackups(moment).filter((service) => !started.some((each) => serviceOf(each) === service))
+  if (leftOut.length > 0) result.untested = leftOut
   const commandOf = (container: ContainerSummary): string | undefined => {
     // The command of today's Compose file also applies to a backup from before that command.
     const [present] = containersOf(source.state, serviceOf(container))
@@ -132,13 +142,42 @@ async function rehearse(
   if (result.healthy.length + result.running.length === 0) throw new Refusal('no service of the clone keeps running')
 }
 
+/** restic skips a damaged snapshot, and an unreachable host lists nothing. @throws Refusal if the place lacks its newest backup */
+function requireNewest(
+  reports: readonly BackupReport[],
+  backups: readonly Backup[],
+  { project, from }: TestRequest,
+): void {
+  for (const { kind, project: owner, service, dataHost, target, at } of reports) {
+    const isTested = kind === 'upload' && owner === project && (from === '' ? !target.includes(':') : target === from)
+    const isListed = backups.some(
+      (each) => each.service === service && each.dataHost === dataHost && each.at > at - 1000,
+    )
+    if (isTested && at > 0 && !isListed)
+      throw new Refusal(
+        `the backup of ${service} from ${timeText(at)} on ${target} cannot be read. If you have deleted that backup, run "docker rollcall backup now ${project}"`,
+      )
+  }
+}
+
+/** By the record, or in a new cluster by the newest backup. */
+function servicesWithBackups({ source, backups }: SourceMoment): string[] {
+  const assigned = Object.values(source.state.record.backups ?? {}).map(({ service }) => service)
+  return union(assigned.length > 0 ? assigned : backups[0]?.services)
+}
+
 /** An application may start well with empty data. @throws Refusal if the place lacks data that the project backs up */
-function requireAllData({ state }: CloneSource, { restored, lacked, shared }: RestorePlan): void {
+function requireAllData(moment: SourceMoment, { restored, lacked, shared }: RestorePlan): void {
+  const assignments = Object.values(moment.source.state.record.backups ?? {})
   const isBackedUp = ({ service, name }: { service: string; name: string }): boolean =>
-    Object.values(state.record.backups ?? {}).some((each) => each.service === service && each.survey?.data[name])
-  const missing = lacked.filter(({ title, mounts }) => !shared.includes(title) && mounts.some(isBackedUp))
-  if (missing.length > 0)
-    throw new Refusal(`no backup has the data of ${listOf(missing.flatMap(({ services }) => services))}`)
+    assignments.some((each) => each.service === service && each.survey?.data[name])
+  const missing = union(
+    servicesWithBackups(moment).filter((service) => !moment.backups.some((each) => each.service === service)),
+    lacked.flatMap(({ title, mounts, services }) =>
+      !shared.includes(title) && mounts.some(isBackedUp) ? services : [],
+    ),
+  )
+  if (missing.length > 0) throw new Refusal(`no backup has the data of ${listOf(missing)}`)
   if (restored.length === 0) throw new Refusal('the backup has no data that a service of the clone mounts')
 }
 

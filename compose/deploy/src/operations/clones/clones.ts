@@ -64,7 +64,9 @@ export async function beginClone(
       return await beginClone(resources, name, clone)
     }
     if (former) {
-      const removal = former.isIsolated ? ` To delete the clone, run "${removalCommand(name)}".` : ''
+      const removal = former.isIsolated
+        ? ` To delete the clone, run "${removalCommand(name)}".`
+        : ' For a new, isolated clone, choose another name.'
       throw new Refusal(`${name} is a clone of ${former.source} already. ${refreshAdvice(name, former)}${removal}`)
     }
     if (JSON.stringify(record) !== JSON.stringify(emptyProjectRecord())) throw nameTaken(name)

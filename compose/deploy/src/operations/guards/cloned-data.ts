@@ -31,18 +31,24 @@ export async function cloneObstacles(resources: Resources, state: ProjectState, 
   return sourceMountObstacles(resources, state, plan.model)
 }
 
-/** For `down --volumes`. Empty for a project that did not begin as a clone. */
-export async function sourceVolumeObstacles(
+/** For `down --volumes` with the file of another project. The project may be a clone that is deleted already, and has no record. */
+export async function foreignVolumeObstacles(
   { records }: Resources,
-  { name, record: { clone } }: ProjectState,
+  { name, record }: ProjectState,
   { volumes = {} }: ComposeProject,
 ): Promise<string[]> {
-  const services = Object.values((clone && (await records.projects()).get(clone.source)?.services) ?? {})
-  return Object.values(volumes).flatMap(({ name: volume = '', external }) =>
-    !external && services.some((each) => each.volumes.includes(volume))
-      ? `the Compose file names the volume ${volume}, which has data of ${clone?.source}. To remove only what belongs to ${name}, run the command outside of the project's directory, and without -f.`
-      : [],
+  const hasVolume = ({ services }: ProjectRecord, volume: string): boolean =>
+    Object.values(services).some((each) => each.volumes.includes(volume))
+  const foreign = Object.values(volumes).flatMap(({ name: volume = '', external }) =>
+    external || hasVolume(record, volume) ? [] : volume,
   )
+  const projects = foreign.length > 0 ? [...(await records.projects())] : []
+  return foreign.flatMap((volume) => {
+    const [owner] = projects.find(([other, each]) => other !== name && hasVolume(each, volume)) ?? []
+    return owner === undefined
+      ? []
+      : `the Compose file names the volume ${volume}, which has data of ${owner}. To remove only what belongs to ${name}, run the command outside of the project's directory, and without -f.`
+  })
 }
 
 /** Why Compose may not delete a volume if its command is unknown. Compose deletes the volumes of its file, also for another project. */

@@ -5,12 +5,13 @@ import type { Cluster } from '../../../engine/cluster.ts'
 import { type BuildImage, NeedsCheckout } from '../../../operations/restores/recreation.ts'
 import { parseImageName } from '../../../resources/images/image-name.ts'
 import { imagesOfService } from '../../../resources/images/project-images.ts'
+import { confirm } from '../../confirmation.ts'
 import { compose } from '../compose.ts'
 import { parseComposeArguments } from '../compose-arguments.ts'
 import { type LocalProject, readLocalProject } from '../local-project.ts'
 
 /** Reads the directory only when an image is missing, and builds each image once. */
-export function imageBuilder(cluster: Cluster, projectName: string): BuildImage {
+export function imageBuilder(cluster: Cluster, projectName: string, isConfirmed: boolean): BuildImage {
   let reading: Promise<LocalProject> | undefined
   const builtImages = new Set<string>()
   return async (service, lost) => {
@@ -25,6 +26,8 @@ export function imageBuilder(cluster: Cluster, projectName: string): BuildImage 
     )
     if (builder === undefined) return undefined
     if (!builtImages.has(image)) {
+      // The build also gives the image to the next `up`, even if the user then declines the restore.
+      await confirm(`No reachable host has ${lost.name}. Build ${builder} from ${directory}?`, isConfirmed)
       cluster.log(`Building the image of ${builder}, because no reachable host has ${lost.name}`)
       if ((await compose(cluster, ['build', builder])) !== 0)
         throw new Refusal(`cannot build the image of ${builder} in ${directory}. No data was changed.`)
