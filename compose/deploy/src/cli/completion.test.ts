@@ -5,7 +5,7 @@ describe("the plugin's shell completion", () => {
   const engines = { ROLLCALL_ENGINES: 'host1=unix:///nonexistent,host2=unix:///nonexistent,hostless=none' }
   for (const [line, expected] of [
     ['re', 'restore readmit :4'],
-    ['backup ', 'now ls rm password target :4'],
+    ['backup ', 'now ls rm test password target :4'],
     ['backup rm --b', '--before :4'],
     ['backup target --identity ', ':0'],
     ['ui --no-open -', '--port --help :4'],
@@ -14,6 +14,7 @@ describe("the plugin's shell completion", () => {
     ['restore --host=h', 'host1 host2 :4'],
     ['restore blog db --to ', ':16'],
     ['move -y blog db ', 'host1 host2 :4'],
+    ['clone --p', '--publish :4'],
     ['host ', 'ls add remove replace reboot set-address upgrade :4'],
     ['host replace ', 'host1 host2 :4'],
     ['host add root@a root@b ', ':4'],

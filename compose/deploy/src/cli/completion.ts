@@ -34,7 +34,7 @@ async function candidates(
   // A new host is not in the cluster yet.
   const usage = page?.[0].replace('[OPTIONS]', setupOptions).replace(/\[NAME=\]USER@.*/, '')
   if (usage === undefined) return []
-  const optionPattern = /\[(--[\w-]+)(?: (\w+))?\]/g
+  const optionPattern = /\[(--[\w-]+)(?: ([\w:]+))?\]/g
   const options = new Map([...usage.matchAll(optionPattern)].map(([, name = '', value]) => [name, value]))
   if (wantsOption) return [...options.keys(), '--help'].filter((name) => !args.includes(name))
   const operands = args.filter((word, at) => !word.startsWith('-') && !options.get(args[at - 1] ?? ''))

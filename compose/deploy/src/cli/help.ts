@@ -6,7 +6,7 @@ const groups: Record<string, Command[]> = {
   'Set up': ['init', 'connect', 'disconnect', 'access'],
   Deploy: ['compose', 'plan', 'history', 'rollback', 'jobs'],
   Monitor: ['status', 'ui', 'notify'],
-  'Back up and fail over': ['backup', 'restore', 'failover', 'protect'],
+  'Back up and fail over': ['backup', 'restore', 'clone', 'failover', 'protect'],
   'Maintain the hosts': ['host', 'drain', 'undrain', 'move', 'prune'],
   'Give up lost hosts and data': ['abandon', 'readmit', 'forget'],
   Other: ['serve', 'version'],

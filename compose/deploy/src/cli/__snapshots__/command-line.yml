@@ -23,8 +23,9 @@ the plugin's command line shows its help:
       notify      Send the problems of the cluster to your phone or chat
 
     Back up and fail over:
-      backup      Make, list and delete backups of the data of services
+      backup      Make, list, test and delete backups of the data of services
       restore     Restore the data of a project or a service, also if its host is gone
+      clone       Start a backup as a new, isolated project
       failover    Let the standby of a project's data, or of a service, take over now
       protect     Prepare the standbys again, such as after a host has joined
 
@@ -49,12 +50,13 @@ the plugin's command line shows the help for "backup --help":
   - |
     Usage:  docker rollcall backup COMMAND
 
-    Make, list and delete backups of the data of services
+    Make, list, test and delete backups of the data of services
 
     Commands:
       now         Make a backup now
       ls          Show the reach, size and growth of each project's backups
       rm          Delete chosen backups, also on a full disk
+      test        Start the newest backup as a clone, check its services, and delete the clone
       password    Show the password, which a restore without this cluster needs
       target      Also send all backups to S3 or SFTP, or list these further targets
 
