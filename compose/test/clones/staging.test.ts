@@ -1,5 +1,6 @@
 /** The life of a clone after its start: other commands, new data, the end of its isolation, and its deletion. */
 import assert from 'node:assert/strict'
+import { symlinkSync } from 'node:fs'
 import { assertMentions, mentioning } from '../../../test/mentions.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
 import { advisedCommands } from '../advice.ts'
@@ -226,6 +227,14 @@ describe('a project that began as a clone', () => {
       }
       matchSnapshot(refusals)
       assert.deepEqual(idsOf('preview'), ids)
+    })
+
+    it("refuses a path that leads to production's data through a symbolic link", async () => {
+      await prepare({ db: { host: 'host1', volumes: ['/srv/mail:/mail'] } })
+      await endIsolation()
+      symlinkSync('mail', `${bench.rootOf('host1')}/srv/staging`)
+      bench.file = { other: { host: 'host1', volumes: ['/srv/staging:/mail'] } }
+      assertMentions(await up(1), 'would mount data of shop', '/srv/staging')
     })
 
     it('finds its copy of an absolute path where the refusal says', async () => {

@@ -4,7 +4,7 @@ import fs from 'node:fs'
 import { posix } from 'node:path'
 import { isWithin } from 'rollcall-core/files/byte-paths'
 import { MountTable } from 'rollcall-core/files/mount-table'
-import { deviceOf } from 'rollcall-core/model/data-places'
+import { deviceOf, isSystemPath } from 'rollcall-core/model/data-places'
 import { directoryOf } from 'rollcall-core/model/host-paths'
 import { composeIdentity } from 'rollcall-core/model/labels'
 import { projectOfOldCopy } from 'rollcall-core/model/moves/move-paths'
@@ -48,18 +48,25 @@ export function cloneOperations(context: RecoveryContext, restored: RestoredData
     if (projectOfOldCopy(name) === undefined) throw new Error(`${name} is not data that was set aside`)
     return new MountTable(root).resolve(name.startsWith('/') ? name : (await engine.volumes.inspect(name)).Mountpoint)
   }
+  /** The paths that overlap with what the project's containers write, also through symbolic links. */
+  const pathsToData = async (project: string, paths: readonly string[]): Promise<string[]> => {
+    const table = new MountTable(root)
+    const data = (await engine.containers.list({}))
+      .filter(({ Labels }) => composeIdentity(Labels)?.project === project)
+      .flatMap(({ Mounts }) => Mounts ?? [])
+      .flatMap(({ RW, Source }) => (RW && Source && !isSystemPath(Source) ? table.resolve(Source) : []))
+    return paths.filter((path) => {
+      const resolved = table.resolve(path)
+      return data.some((each) => isWithin(each, resolved) || isWithin(resolved, each))
+    })
+  }
   return {
+    pathsToData,
     /** @param paths those of the host that the source mounts read-only */
     async surveyClone(clone: string, source: string, paths: readonly string[]): Promise<HostSurvey> {
       const table = new MountTable(root)
-      const data = (await engine.containers.list({}))
-        .filter(({ Labels }) => composeIdentity(Labels)?.project === source)
-        .flatMap(({ Mounts }) => Mounts ?? [])
-        .flatMap(({ RW, Source }) => (RW && Source ? table.resolve(Source) : []))
-      const written = paths.filter((path) => {
-        const resolved = table.resolve(path)
-        return table.isOnNetwork(resolved) || data.some((each) => isWithin(each, resolved) || isWithin(resolved, each))
-      })
+      const linked = await pathsToData(source, paths)
+      const written = paths.filter((path) => linked.includes(path) || table.isOnNetwork(table.resolve(path)))
       const others = paths.filter((path) => !written.includes(path))
       const missing = others.filter((path) => !fs.existsSync(root + table.resolve(path)))
       for (const path of others)

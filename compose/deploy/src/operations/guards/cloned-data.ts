@@ -12,9 +12,9 @@ import type { ProjectRecord } from 'rollcall-core/model/project-record'
 import { boundPathOf, declaredVolume, isNetworkVolume, sharedIn } from 'rollcall-core/model/shared-data'
 import { isolationObstacle } from '../../model/clones/clone-refusals.ts'
 import { ownPathOf } from '../../model/clones/isolation.ts'
+import { RecoveryHosts } from '../../resources/backups/recovery-hosts.ts'
 import type { Resources } from '../../resources/resources.ts'
 import { requestFor } from '../../resources/volumes/volumes.ts'
-import type { ProjectModel } from '../projects/project-planner.ts'
 import type { ProjectState } from '../projects/project-state.ts'
 import type { CreationPlan } from './creation-plan.ts'
 
@@ -28,7 +28,7 @@ interface DataOfProject {
 export async function cloneObstacles(resources: Resources, state: ProjectState, plan: CreationPlan): Promise<string[]> {
   const { clone } = state.record
   if (clone?.isIsolated) return [isolationObstacle(state.name, clone)]
-  return sourceMountObstacles(resources, state, plan.model)
+  return sourceMountObstacles(resources, state, plan)
 }
 
 /** For `down --volumes` with the file of another project. The project may be a clone that is deleted already, and has no record. */
@@ -72,7 +72,7 @@ export function refuseIsolatedClone({ name, record: { clone } }: ProjectState): 
 async function sourceMountObstacles(
   resources: Resources,
   { name, record: { clone, services }, otherContainers }: ProjectState,
-  { project, directory }: ProjectModel,
+  { model: { project, directory }, hosts }: CreationPlan,
 ): Promise<string[]> {
   const source = clone && (await resources.records.projects()).get(clone.source)
   if (clone === undefined || source === undefined) return []
@@ -107,7 +107,20 @@ async function sourceMountObstacles(
         : []
     }),
   )
-  return union(mounts.flatMap(obstacleOf), borrowed)
+  const obstacles = union(mounts.flatMap(obstacleOf), borrowed)
+  if (obstacles.length > 0) return obstacles
+  // Only a host knows its symbolic links.
+  await using recovery = new RecoveryHosts(resources)
+  for (const host of resources.hosts.all.filter((each) => source.containers.some(({ host }) => host === each.name))) {
+    const paths = mounts.flatMap(({ kind, name: path, service }) =>
+      kind === 'path' && !isSystemPath(path) && hosts[service]?.includes(host.name) ? path : [],
+    )
+    for (const path of paths.length > 0 ? await recovery.call(host, 'pathsToData', clone.source, union(paths)) : [])
+      obstacles.push(
+        `${name} would mount data of ${clone.source}, to which ${path} leads on ${host.name}. Mount another path.`,
+      )
+  }
+  return obstacles
 }
 
 export async function dataOfProject(
