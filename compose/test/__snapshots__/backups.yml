@@ -9,7 +9,7 @@ backups cover all data once with ROLLCALL_BACKUP, unless a label turns them off:
     db        every 1h   N seconds old
     worker    every 1h   N seconds old
 backups explain bad arguments:
-  - - 'backup: backup requires now, ls, rm, password or target. See "docker rollcall --help"'
+  - - 'backup: backup requires now, ls, rm, test, password or target. See "docker rollcall --help"'
     - 'backup now: backup now requires a project. See "docker rollcall --help"'
     - 'backup now blog: there is no project "blog". Recorded projects: shop. To list the projects with backups, run "docker rollcall backup ls".'
     - 'backup now shop web: project shop has no backups of a service "web". Services with backups: db. Add a label such as "rollcall.backup: 1h" to the service, and run "docker rollcall compose up -d".'
