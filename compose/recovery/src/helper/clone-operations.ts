@@ -62,7 +62,7 @@ export function cloneOperations(context: RecoveryContext, restored: RestoredData
   }
   return {
     pathsToData,
-    /** @param paths those of the host that the source mounts read-only */
+    /** @param paths the host paths that the source mounts read-only */
     async surveyClone(clone: string, source: string, paths: readonly string[]): Promise<HostSurvey> {
       const table = new MountTable(root)
       const linked = await pathsToData(source, paths)

@@ -158,7 +158,7 @@ function turnTitle({ name, machine }: Server, units: readonly OwnedUnit[]): stri
 const returnAdvice = (commands: readonly string[]): string[] =>
   commands.length > 0 ? [`To return the projects afterwards, run ${listOf(commands.map((each) => `"${each}"`))}.`] : []
 
-/** Leaves out the placeholders of standbys, because the recovery process recreates them, and isolated clones, which nobody needs. */
+/** Leaves out isolated clones, and the placeholders of standbys, which the recovery process recreates. */
 async function runningContainers({ records }: Resources, { machine }: Server): Promise<string[]> {
   const projects = await records.projects()
   return (await machine.containerStates())

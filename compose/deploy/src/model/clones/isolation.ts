@@ -1,4 +1,4 @@
-/** Turns the containers of a project into those of a clone, which have their own data and reach only each other. Pure. */
+/** Rewrites a project's containers for a clone, so that they have their own data and reach only each other. Pure. */
 
 import { posix } from 'node:path'
 import { cloneLabel } from 'registry/clones'

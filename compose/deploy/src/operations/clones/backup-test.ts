@@ -2,13 +2,7 @@
 
 import { buffer } from 'node:stream/consumers'
 import type { BackupReport } from 'registry/backup-reports'
-import {
-  type BackupTest,
-  type BackupTests,
-  backupTestsFormat,
-  backupTestsPrefix,
-  parseBackupTests,
-} from 'registry/backup-tests'
+import type { BackupTest } from 'registry/backup-tests'
 import { shownReason } from 'registry/deployments'
 import type { Millis } from 'registry/model'
 import { during } from 'rollcall-core/engine/activities'
@@ -18,9 +12,9 @@ import { testLabel } from 'rollcall-core/model/backups/backup-policy'
 import type { ContainerSummary } from 'rollcall-core/model/docker-shapes'
 import { messageOf, PluginError, Refusal } from 'rollcall-core/model/errors'
 import { listOf, union } from 'rollcall-core/model/lists'
-import { inRegistry } from 'rollcall-core/store/in-registry'
 import { removalCommand } from '../../model/clones/clone-refusals.ts'
 import { reportedBackups } from '../../resources/backups/backup-list.ts'
+import { saveTestResult } from '../../resources/backups/test-results.ts'
 import type { Resources } from '../../resources/resources.ts'
 import { serviceOf } from '../backups/backed-up-data.ts'
 import type { Deployment } from '../projects/deployment.ts'
@@ -74,7 +68,7 @@ export async function testBackup(
     )
     Object.assign(result, { at: Date.now(), duration: Math.round(performance.now() - start) })
     result.failure = shownReason(report)
-    await saveResult(resources, request, result)
+    await saveTestResult(resources, project, result, request.targets)
     return { result, report }
   } finally {
     await removeClone(resources, deployment).catch((error) =>
@@ -122,7 +116,7 @@ async function rehearse(
   )
   if (untested.length > 0)
     throw new Refusal(
-      `the clone does not run ${untested[0]}, so its command in ${testLabel} cannot run. The plan says why`,
+      `cannot run the test command of ${untested[0]}, because the clone does not start that service. Move the label ${testLabel} to another service`,
     )
   for (const container of started) {
     const command = commandOf(container)
@@ -206,19 +200,4 @@ async function runCommand(
       [`the test command of ${service} has exited with status ${ExitCode}`, ...lines].join('\n'),
     )
   for (const line of lines) log(line)
-}
-
-function saveResult(
-  { registry: { kv } }: Resources,
-  { project, targets }: TestRequest,
-  result: BackupTest,
-): Promise<void> {
-  const key = backupTestsPrefix + project
-  // The lock of the clone keeps other tests of the project out.
-  return inRegistry(async () => {
-    const former = parseBackupTests((await kv.text(key, { consistent: true })) ?? '')
-    const others = former.filter(({ from }) => from !== result.from && ['', ...targets].includes(from))
-    const value: BackupTests = { format: backupTestsFormat, results: [result, ...others] }
-    await kv.put(key, JSON.stringify(value))
-  })
 }

@@ -249,7 +249,7 @@ export async function requireDiskSpace(
   return { needed: needed.reduce((sum, size) => sum + size, 0), spare: Math.min(...spare) }
 }
 
-/** Gives the host the images of the version, or else those of a later version, which then replace them. @returns the notes */
+/** Copies the service's images to the host. If an image is lost, uses the image of a later version. @returns the notes */
 async function settleImages(
   { images }: Resources,
   host: Host,

@@ -6,7 +6,7 @@ import { dirname } from 'node:path'
 import { pipeline } from 'node:stream/promises'
 import { messageOf, PluginError, Refusal } from 'rollcall-core/model/errors'
 
-/** Gives `write` a new directory beside the destination, and afterwards removes what is left of that directory. */
+/** Calls `write` with a temporary directory next to the destination, and then removes that directory. */
 export async function withPartialDirectory(
   destination: string,
   write: (partial: string) => Promise<void>,

@@ -41,7 +41,7 @@ export function imageBuilder(cluster: Cluster, projectName: string, isConfirmed:
 async function readCheckout(projectName: string): Promise<LocalProject> {
   const local = await readLocalProject(parseComposeArguments(['build']), undefined).catch((error) => {
     if (!(error instanceof PluginError)) throw error
-    throw new NeedsCheckout(`Compose finds no valid project here: ${error.message.replace(/\.?$/, '.')}`)
+    throw new NeedsCheckout(`The current directory has no valid Compose project: ${error.message.replace(/\.?$/, '.')}`)
   })
   if (local.project.name === projectName) return local
   throw new NeedsCheckout(
